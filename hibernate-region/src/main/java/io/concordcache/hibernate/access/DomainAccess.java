@@ -227,13 +227,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);
-        if (value == null) {
-            return null;
+        if (value != null) {
+            onRead(session, (RegionKey) key, value);
         }
-        onRead(session, (RegionKey) key, value);
-        return context().mapping().limitations().hasSharedMutableState(role)
-                ? context().values().copy(region.getName(), value)
-                : value;
+        return value;
     }
 
     @Override
@@ -379,12 +376,33 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         TransactionSync.of(session).locks().lockAll(handle(), ClearCause.BULK_STATEMENT);
     }
 
-    /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
-    final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
-        Bytes bytes = value == null || !cachesWrites() || readsOtherValues(session, ((RegionKey) key).entity())
+    /** Returns whether {@link #recordFlush} must precede {@link #fill}. */
+    final boolean hasEditableWrites() {
+        return context().mapping().limitations().hasEditableWrites(role);
+    }
+
+    /** Records what a statement has written, because the application may edit the id or the value before the commit. */
+    final void recordFlush(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
+        Bytes bytes = encodeWrite(session, key, value);
+        if (bytes != null) {
+            TransactionSync.of(session).locks().recordFlush(handle(), bytes(key), bytes);
+        }
+    }
+
+    private @Nullable Bytes encodeWrite(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
+        return value == null || !cachesWrites() || readsOtherValues(session, ((RegionKey) key).entity())
                 ? null
                 : context().values().write(region.getName(), tag.get(), value);
-        boolean isFilled = TransactionSync.of(session).locks().fill(handle(), bytes(key), bytes);
+    }
+
+    /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
+    final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
+        SessionLocks locks = TransactionSync.of(session).locks();
+        Bytes bytes = encodeWrite(session, key, value);
+        if (bytes != null && hasEditableWrites() && !locks.wasFlushed(handle(), bytes(key), bytes)) {
+            bytes = null;
+        }
+        boolean isFilled = locks.fill(handle(), bytes(key), bytes);
         if (isFilled && bytes != null && region.isOpen()) {
             region.writer().recordSent(bytes(key), bytes);
         }

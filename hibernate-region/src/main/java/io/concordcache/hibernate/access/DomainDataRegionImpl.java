@@ -3,9 +3,12 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.CollectionDataCachingConfig;
 import org.hibernate.cache.cfg.spi.DomainDataCachingConfig;
@@ -28,6 +31,9 @@ public final class DomainDataRegionImpl extends BaseRegion implements DomainData
     private final Map<NavigableRole, EntityDataAccess> entities = new HashMap<>();
     private final Map<NavigableRole, NaturalIdDataAccess> naturalIds = new HashMap<>();
     private final Map<NavigableRole, CollectionDataAccess> collections = new HashMap<>();
+
+    /** The key prefixes of the roles with shared mutable state. Null until the mapping is known. */
+    private volatile @Nullable List<Bytes> exposedPrefixes;
 
     public DomainDataRegionImpl(RegionContext context, DomainDataRegionConfig config) {
         super(context, config.getRegionName(), kind(config));
@@ -64,6 +70,21 @@ public final class DomainDataRegionImpl extends BaseRegion implements DomainData
         }
         LOG.warn("{}; using READ_WRITE, which also never returns stale data", what);
         return AccessType.READ_WRITE;
+    }
+
+    @Override
+    public boolean mayExposeState(Bytes key) {
+        List<Bytes> known = exposedPrefixes;
+        if (known == null) {
+            known = Stream.of(entities, naturalIds, collections)
+                    .flatMap(each -> each.values().stream())
+                    .map(each -> ((DomainAccess) each).role())
+                    .filter(context().mapping().limitations()::hasSharedMutableState)
+                    .map(context().keys()::prefix)
+                    .toList();
+            exposedPrefixes = known;
+        }
+        return !known.isEmpty() && known.stream().anyMatch(key::startsWith);
     }
 
     @Override

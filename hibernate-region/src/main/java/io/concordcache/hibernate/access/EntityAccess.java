@@ -181,6 +181,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
         lockNew(session, key);
         recordVersion(session, key, version, MutationType.INSERT);
+        if (hasEditableWrites() && cachesWrites()) {
+            recordFlush(session, key, ifExact(session, key, value, MutationType.INSERT));
+        }
         return false;
     }
 
@@ -199,6 +202,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object previousVersion) {
         checkWritable();
         recordVersion(session, key, currentVersion, MutationType.UPDATE);
+        if (hasEditableWrites() && cachesWrites()) {
+            recordFlush(session, key, ifExact(session, key, value, MutationType.UPDATE));
+        }
         TransactionSync.of(session).locks().recordWrite();
         return false;
     }

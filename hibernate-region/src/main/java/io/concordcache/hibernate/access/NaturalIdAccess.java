@@ -76,7 +76,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     public boolean insert(SharedSessionContractImplementor session, Object key, Object value) {
         lockNew(session, key);
-        return false;
+        return update(session, key, value);
     }
 
     @Override
@@ -86,6 +86,9 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public boolean update(SharedSessionContractImplementor session, Object key, Object value) {
+        if (hasEditableWrites()) {
+            recordFlush(session, key, value);
+        }
         return false;
     }
 

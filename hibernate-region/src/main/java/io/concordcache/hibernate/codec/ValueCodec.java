@@ -207,12 +207,6 @@ public final class ValueCodec {
         }
     }
 
-    /** Returns a deep copy of a value, or null if it cannot be stored. */
-    public @Nullable Object copy(String region, Object value) {
-        Bytes bytes = write(region, 0, value);
-        return bytes == null ? null : read(region, 0, bytes);
-    }
-
     /** Returns whether the elements of a collection can be encoded, and no two alike. */
     public boolean areDistinct(Object[] elements) {
         Set<Bytes> seen = new HashSet<>();

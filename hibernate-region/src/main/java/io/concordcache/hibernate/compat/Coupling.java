@@ -65,6 +65,8 @@ enum Coupling {
     QUERY_PARAMETERS(Need.QUERY_CACHE, "query.internal.QueryParameterBindingsImpl$ParameterBindingsMementoImpl#values"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
     RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
+    RESULT_SELECTIONS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#sqlSelections"),
+    RESULT_PUTS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#queryCachePutManager"),
     COLUMN_NAMES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#columnNames"),
     COLUMN_TYPES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#types"),
     COLUMN_INDEXES(

@@ -13,9 +13,20 @@ import org.jspecify.annotations.Nullable;
 final class Proxies {
     private Proxies() {}
 
-    interface Invocation {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Invocation(Object target, Method method, Object @Nullable [] arguments) {
         @Nullable
-        Object proceed() throws Throwable;
+        Object proceed() throws Throwable {
+            try {
+                return method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        }
+
+        Invocation on(Object otherTarget) {
+            return new Invocation(otherTarget, method, arguments);
+        }
     }
 
     interface Advice {
@@ -26,13 +37,7 @@ final class Proxies {
     private record Handler(Object target, Advice advice) implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-            return advice.around(method.getName(), arguments, () -> {
-                try {
-                    return method.invoke(target, arguments);
-                } catch (InvocationTargetException e) {
-                    throw e.getTargetException();
-                }
-            });
+            return advice.around(method.getName(), arguments, new Invocation(target, method, arguments));
         }
     }
 

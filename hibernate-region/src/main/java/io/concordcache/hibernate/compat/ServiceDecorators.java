@@ -148,14 +148,26 @@ public final class ServiceDecorators {
     private JdbcServices decorate(JdbcServices services) {
         JdbcMutationExecutor mutations =
                 Proxies.of(JdbcMutationExecutor.class, services.getJdbcMutationExecutor(), this::aroundStatement);
-        JdbcSelectExecutor selects =
-                Proxies.of(JdbcSelectExecutor.class, services.getJdbcSelectExecutor(), this::aroundStatement);
+        JdbcSelectExecutor standard = services.getJdbcSelectExecutor();
+        JdbcSelectExecutor observing = ColumnObserver.decorate(standard, this::onMutableColumn);
+        JdbcSelectExecutor selects = Proxies.of(
+                JdbcSelectExecutor.class,
+                standard,
+                (method, arguments, invocation) -> aroundStatement(
+                        method, arguments, ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
         return Proxies.of(JdbcServices.class, services, (method, arguments, invocation) -> {
             if (Coupling.SELECT_EXECUTOR.hasName(method)) {
                 return selects;
             }
             return Coupling.BULK_EXECUTOR.hasName(method) ? mutations : invocation.proceed();
         });
+    }
+
+    private void onMutableColumn(ExecutionContext execution, Object value) {
+        StatementListener listener = listeners.apply(execution.getSession().getFactory());
+        if (listener != null) {
+            listener.onMutableColumn(execution, value);
+        }
     }
 
     private @Nullable Object aroundStatement(

@@ -16,6 +16,9 @@ public interface StatementListener {
     /** Precedes a load, or an HQL, criteria or native statement. */
     Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
 
+    /** Receives a value that a query has read for the query cache, before the application can edit it. */
+    void onMutableColumn(ExecutionContext execution, Object value);
+
     /** Follows a query whose rows Hibernate will read later. */
     void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
 

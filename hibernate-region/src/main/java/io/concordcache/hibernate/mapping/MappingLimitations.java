@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.raft.marshal.ImmutableTypes;
 import java.math.BigDecimal;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -8,7 +9,6 @@ import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Collections;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +44,10 @@ public final class MappingLimitations {
     private static final List<Class<?>> AMBIGUOUS =
             List.of(BigDecimal.class, Calendar.class, ZonedDateTime.class, OffsetDateTime.class, OffsetTime.class);
 
-    private static final List<Class<?>> MUTABLE = List.of(Date.class, Calendar.class, Iterable.class, Map.class);
-
     private final Set<Role> cached;
     private final Set<Role> withTimes = new HashSet<>();
     private final Set<Role> withSharedMutableState = new HashSet<>();
+    private final Set<Role> withMutableIds = new HashSet<>();
     private final boolean ignoresCaseByDefault;
     private final Set<Role> ambiguousKeys = new HashSet<>();
 
@@ -69,18 +68,26 @@ public final class MappingLimitations {
                         metadata,
                         new Role(Role.Kind.COLLECTION, each.getRole()),
                         Stream.of(each.getOwner().getIdentifier())));
-        metadata.getCollectionBindings()
-                .forEach(each ->
-                        checkState(metadata, new Role(Role.Kind.COLLECTION, each.getRole()), Bindings.values(each)));
+        metadata.getCollectionBindings().forEach(each -> {
+            Role role = new Role(Role.Kind.COLLECTION, each.getRole());
+            checkTimes(metadata, role, Bindings.values(each));
+            checkSharing(metadata, role, Stream.concat(Stream.of(each.getElement()), Bindings.values(each)));
+        });
         warnings.addAll(VolatileSqlCheck.warnings(metadata, cached));
         metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(this::checkArray);
         Bindings.roots(metadata).forEach(root -> {
             Role role = new Role(Role.Kind.ENTITY, root.getEntityName());
             boolean isCached = cached.contains(role);
-            checkState(metadata, role, Bindings.values(root));
-            checkState(metadata, new Role(Role.Kind.NATURAL_ID, root.getEntityName()), Bindings.naturalId(root));
+            Role naturalId = new Role(Role.Kind.NATURAL_ID, root.getEntityName());
+            checkTimes(metadata, role, Bindings.values(root));
+            checkTimes(metadata, naturalId, Bindings.naturalId(root));
+            checkSharing(metadata, role, Bindings.values(root));
+            if (!ImmutableTypes.contains(root.getIdentifier().getType().getReturnedClass())) {
+                withMutableIds.add(role);
+                withSharedMutableState.add(naturalId); // its entry is the id itself
+            }
             checkKey(metadata, role, Stream.of(root.getIdentifier()));
-            checkKey(metadata, new Role(Role.Kind.NATURAL_ID, root.getEntityName()), Bindings.naturalId(root));
+            checkKey(metadata, naturalId, Bindings.naturalId(root));
             for (Property property : root.getSubclassPropertyClosure()) {
                 String name = root.getEntityName() + "." + property.getName();
                 if (options.isQueryCacheEnabled()) {
@@ -134,7 +141,7 @@ public final class MappingLimitations {
                 && metadata.getFilterDefinitions().values().stream().anyMatch(FilterDefinition::isAppliedToLoadByKey);
     }
 
-    private void checkState(Metadata metadata, Role role, Stream<Value> values) {
+    private void checkTimes(Metadata metadata, Role role, Stream<Value> values) {
         if (!cached.contains(role)) {
             return;
         }
@@ -142,12 +149,13 @@ public final class MappingLimitations {
             if (value.resolve().getJdbcType().isTemporal() || value.getType() instanceof CustomType) {
                 withTimes.add(role);
             }
-            if (!value.getType().isMutable()
-                    && (value.getType().getReturnedClass().isArray()
-                            || MUTABLE.stream().anyMatch(type -> hasType(value, type)))) {
-                withSharedMutableState.add(role);
-            }
         });
+    }
+
+    private void checkSharing(Metadata metadata, Role role, Stream<Value> values) {
+        if (cached.contains(role) && values.anyMatch(value -> SharedStateCheck.mayBeShared(metadata, value))) {
+            withSharedMutableState.add(role);
+        }
     }
 
     private void checkKey(Metadata metadata, Role role, Stream<Value> parts) {
@@ -253,9 +261,14 @@ public final class MappingLimitations {
         return withTimes.contains(role);
     }
 
-    /** Returns whether Hibernate hands a mutable object to the application without copying it, because the mapping calls it immutable. */
+    /** Returns whether Hibernate may hand a mutable part of an entry to the application without copying it. */
     public boolean hasSharedMutableState(Role role) {
         return !withSharedMutableState.isEmpty() && withSharedMutableState.contains(role);
+    }
+
+    /** Returns whether the application can edit the key or the state that Hibernate keeps from a flush until the commit. */
+    public boolean hasEditableWrites(Role role) {
+        return hasSharedMutableState(role) || withMutableIds.contains(role);
     }
 
     boolean isBypassed(Role role) {

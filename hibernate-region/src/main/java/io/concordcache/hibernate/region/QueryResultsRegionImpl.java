@@ -118,6 +118,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query != null && query.setOnEnd(null)) {
             lookups.miss(query.staleReason());
         }
+        List<Object> rows = QueryCacheInternals.rows(value);
+        if (query != null && rows != null) {
+            query.snapshots().restore(rows);
+        }
         if (sampler != null && !sampler.onResultLoad(session, value)) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.codec.ValueCopier;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +26,25 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RegionReader {
-    /** A decoded value in the near cache. Hibernate does not modify cached values, so sessions can share it. */
+    /** A decoded value in the near cache. */
     private static final class NearEntry extends DecodedValue<Object> {
+        /** Null if sessions can share the value. */
+        private final @Nullable ValueCopier copier;
+
         private final long valueBytes;
 
-        private NearEntry(long revision, Entry entry, Object value, long valueBytes) {
+        private NearEntry(long revision, Entry entry, Object value, @Nullable ValueCopier copier, long valueBytes) {
             super(revision, entry, value);
+            this.copier = copier;
             this.valueBytes = valueBytes;
+        }
+
+        private NearEntry renewed(long revision, Entry entry) {
+            return new NearEntry(revision, entry, Objects.requireNonNull(value()), copier, valueBytes);
+        }
+
+        private Object forSession() {
+            return Objects.requireNonNullElse(copier == null ? value() : copier.copy(), MissReason.OTHER_MAPPING);
         }
 
         private static long heapBytes(Bytes key, NearEntry decoded) {
@@ -69,16 +83,20 @@ public final class RegionReader {
         return entry != null && ValueCodec.hasTag(entry.value(), tag);
     }
 
-    /** Returns the value that this node has, or null. Only a hint: it may be stale. */
+    /** Returns the value that this node has, or null. Only a hint: it may be stale, and must not reach the application. */
     public @Nullable Object peek(Bytes key, long tag) {
         Entry entry = store.readInTime(region, () -> reader.peek(key));
         if (entry == null) {
             return null;
         }
-        NearEntry known = near == null ? null : near.peek(key);
-        return known != null && known.isDecodedFrom(entry)
-                ? known.value()
-                : decode(key, tag, entry, EntryReader.NO_REVISION);
+        if (near == null) {
+            return values.read(region.getName(), tag, entry.value());
+        }
+        NearEntry known = near.peek(key);
+        if (known == null || !known.isDecodedFrom(entry)) {
+            known = decodeAndKeep(key, tag, entry, EntryReader.NO_REVISION);
+        }
+        return known == null ? null : known.value();
     }
 
     /** See {@link EntryReader#clears}. */
@@ -112,14 +130,14 @@ public final class RegionReader {
         });
     }
 
-    /** Returns the decoded value by a linearizable read, or the {@link MissReason}. */
+    /** Returns a value for one session by a linearizable read, or the {@link MissReason}. */
     Object lookUp(Bytes key, long tag, LongPredicate isVisible) {
         NearEntry known = near == null ? null : near.get(key);
         if (known != null
                 && Boolean.TRUE.equals(
                         store.read(region, () -> known.isCurrent(reader, key, ReadLevel.LINEARIZABLE)))) {
             return isVisible.test(known.version())
-                    ? Objects.requireNonNull(known.value())
+                    ? known.forSession()
                     : MissReason.BYPASSED_ISOLATION;
         }
         long revision = reader.revision(key);
@@ -132,22 +150,32 @@ public final class RegionReader {
         if (!isVisible.test(entry.version())) {
             return MissReason.BYPASSED_ISOLATION;
         }
-        if (near == null || known == null || !known.isDecodedFrom(entry)) {
-            return Objects.requireNonNullElse(decode(key, tag, entry, revision), MissReason.OTHER_MAPPING);
+        if (near == null) {
+            return Objects.requireNonNullElse(values.read(region.getName(), tag, entry.value()), MissReason.OTHER_MAPPING);
         }
-        near.put(key, new NearEntry(revision, entry, Objects.requireNonNull(known.value()), known.valueBytes));
-        return Objects.requireNonNull(known.value());
+        if (known != null && known.isDecodedFrom(entry)) {
+            near.put(key, known.renewed(revision, entry));
+            return known.forSession();
+        }
+        NearEntry decoded = decodeAndKeep(key, tag, entry, revision);
+        return decoded == null ? MissReason.OTHER_MAPPING : decoded.forSession();
     }
 
-    private @Nullable Object decode(Bytes key, long tag, Entry entry, long revision) {
-        Object value = values.read(region.getName(), tag, entry.value());
-        if (value != null && near != null) {
-            // The columns of a native query refer to the session factory's types, which are not counted.
-            long valueBytes = HeapEstimator.of(value, entry.value().length(), Type.class::isInstance);
-            near.put(key, new NearEntry(revision, entry, value, valueBytes));
-            counters.onCached(key);
+    private @Nullable NearEntry decodeAndKeep(Bytes key, long tag, Entry entry, long revision) {
+        Bytes bytes = entry.value();
+        Supplier<@Nullable Object> decoder = () -> values.read(region.getName(), tag, bytes);
+        Object value = decoder.get();
+        if (value == null) {
+            return null;
         }
-        return value;
+        ValueCopier copier = region.mayExposeState(key) ? ValueCopier.of(value, values.marshaller(), decoder) : null;
+        // The columns of a native query refer to the session factory's types, which are not counted.
+        long valueBytes = HeapEstimator.of(value, bytes.length(), Type.class::isInstance);
+        long copierBytes = copier == null ? 0 : copier.heapBytes(valueBytes) + bytes.length();
+        NearEntry decoded = new NearEntry(revision, entry, value, copier, valueBytes + copierBytes);
+        Objects.requireNonNull(near).put(key, decoded);
+        counters.onCached(key);
+        return decoded;
     }
 
     void close() {

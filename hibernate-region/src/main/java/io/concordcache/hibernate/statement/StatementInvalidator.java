@@ -20,6 +20,7 @@ import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +120,14 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public void onResult(ExecutionContext execution, @Nullable Object result) {
         TransactionSync.of(execution.getSession()).reads().onSuccess();
+    }
+
+    @Override
+    public void onMutableColumn(ExecutionContext execution, Object value) {
+        SessionReads.Query query = TransactionSync.of(execution.getSession()).reads().query();
+        if (query != null) {
+            query.snapshots().add(value, context.values().marshaller());
+        }
     }
 
     @Override

@@ -45,4 +45,9 @@ public interface RegionHandle {
 
     /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
     void recordWaitSince(long beganNanos);
+
+    /** Returns whether Hibernate may hand parts of the key's value to the application without copying them. */
+    default boolean mayExposeState(Bytes key) {
+        return true;
+    }
 }

@@ -25,6 +25,9 @@ final class LockedEntries {
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
 
+    /** The state that the last statement wrote, where the application can edit Hibernate's copy. */
+    private final Map<LockTarget, Bytes> flushed = new HashMap<>();
+
     /** The lowest row version that a load can show after the commit. */
     private final Map<LockTarget, Long> versions = new HashMap<>();
 
@@ -37,6 +40,7 @@ final class LockedEntries {
     /** Returns whether the key is new. */
     boolean add(LockTarget place) {
         refreshed.remove(place);
+        flushed.remove(place);
         return fills.putIfAbsent(place, Optional.empty()) == null;
     }
 
@@ -66,6 +70,16 @@ final class LockedEntries {
         if (contains(place)) {
             refreshed.put(place, value);
         }
+    }
+
+    void recordFlush(LockTarget place, Bytes value) {
+        if (contains(place)) {
+            flushed.put(place, value);
+        }
+    }
+
+    boolean wasFlushed(LockTarget place, Bytes value) {
+        return value.equals(flushed.get(place));
     }
 
     void recordVersion(LockTarget place, long rowVersion) {
@@ -109,6 +123,7 @@ final class LockedEntries {
     void clear() {
         fills.clear();
         refreshed.clear();
+        flushed.clear();
         versions.clear();
         withoutFills.clear();
         discarded = 0;

@@ -451,6 +451,16 @@ public final class SessionLocks {
         items.recordRefresh(new LockTarget(role, key), value);
     }
 
+    public void recordFlush(RoleHandle role, Bytes key, Bytes value) {
+        items.recordFlush(new LockTarget(role, key), value);
+    }
+
+    /** Returns whether the value was recorded for the key's last change. */
+    public boolean wasFlushed(RoleHandle role, Bytes key, Bytes value) {
+        LockTarget place = new LockTarget(role, key);
+        return transaction.get().findWriter(each -> each.items.wasFlushed(place, value)) != null;
+    }
+
     public void recordVersion(RoleHandle role, Bytes key, long rowVersion) {
         items.recordVersion(new LockTarget(role, key), rowVersion);
     }

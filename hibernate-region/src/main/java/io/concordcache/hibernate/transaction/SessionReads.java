@@ -26,6 +26,7 @@ public final class SessionReads {
         private final JdbcOperationQuery statement;
         private @Nullable Runnable onEnd;
         private @Nullable Runnable onSuccess;
+        private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
 
         private Query(JdbcOperationQuery statement) {
@@ -34,6 +35,13 @@ public final class SessionReads {
 
         public JdbcOperationQuery statement() {
             return statement;
+        }
+
+        public ColumnSnapshots snapshots() {
+            if (snapshots == null) {
+                snapshots = new ColumnSnapshots();
+            }
+            return snapshots;
         }
 
         /** Returns why Hibernate has rejected the cached result, if it has. */

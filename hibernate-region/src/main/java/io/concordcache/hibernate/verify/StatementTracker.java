@@ -38,6 +38,11 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
+    public void onMutableColumn(ExecutionContext execution, Object value) {
+        next.onMutableColumn(execution, value);
+    }
+
+    @Override
     public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
         next.onCursorOpened(execution, query);
     }

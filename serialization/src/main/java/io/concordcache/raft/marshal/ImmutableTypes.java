@@ -55,7 +55,7 @@ public final class ImmutableTypes {
      * Returns whether instances of exactly this class are immutable: strings, boxed types, numbers, {@code java.time},
      * enums, and records of only these.
      */
-    static boolean contains(Class<?> type) {
+    public static boolean contains(Class<?> type) {
         return KNOWN.get(type);
     }
 

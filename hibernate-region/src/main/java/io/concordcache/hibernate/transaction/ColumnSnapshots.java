@@ -1,0 +1,52 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/**
+ * The mutable values of one query, as the database has returned them. Hibernate offers its rows to the cache only after callbacks, constructors and
+ * transformers have had the same objects. Confined to the session's thread.
+ */
+public final class ColumnSnapshots {
+    private final IdentityHashMap<Object, Object> snapshots = new IdentityHashMap<>();
+
+    /** Set by a value that cannot be encoded, which keeps the result out of the cache. */
+    private boolean hasFailed;
+
+    ColumnSnapshots() {}
+
+    public void add(Object value, Marshaller marshaller) {
+        if (hasFailed) {
+            return;
+        }
+        try {
+            ValueTemplate template = ValueTemplate.of(marshaller, value);
+            Object copy = template == null ? null : template.instance();
+            snapshots.put(value, copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value)));
+        } catch (MarshalException e) {
+            hasFailed = true;
+        }
+    }
+
+    /** Replaces the values in a result that Hibernate has built for the cache. */
+    public void restore(List<Object> rows) {
+        if (snapshots.isEmpty()) {
+            return;
+        }
+        rows.replaceAll(row -> {
+            Object onlyColumn = snapshots.get(row);
+            if (onlyColumn != null) {
+                // On a hit, Hibernate would take the elements of an array for the columns of a row.
+                return onlyColumn instanceof Object[] ? new Object[] {onlyColumn} : onlyColumn;
+            }
+            if (row instanceof Object[] columns) {
+                Arrays.setAll(columns, i -> snapshots.getOrDefault(columns[i], columns[i]));
+            }
+            return row;
+        });
+    }
+}

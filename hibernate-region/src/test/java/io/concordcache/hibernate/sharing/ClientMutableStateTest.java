@@ -1,0 +1,13 @@
+package io.concordcache.hibernate.sharing;
+
+import io.concordcache.hibernate.Deployment;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@Tag("one-version")
+class ClientMutableStateTest extends MutableStateTest {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}

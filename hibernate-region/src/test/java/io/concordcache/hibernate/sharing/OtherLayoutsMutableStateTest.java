@@ -1,0 +1,13 @@
+package io.concordcache.hibernate.sharing;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@Tag("one-version")
+class OtherLayoutsMutableStateTest extends MutableStateTest {
+    @Override
+    Map<String, ?> settings() {
+        return Map.of("hibernate.cache.use_structured_entries", "true", "hibernate.cache.query_cache_layout", "SHALLOW");
+    }
+}
