@@ -302,8 +302,10 @@ final class SessionFactoryCache implements RegionContext {
         if (session.getJdbcCoordinator() != null) {
             observe(session); // it is being deserialized
         }
-        SessionInternals.observeFailures(session, new StaleEntryEvictor(session)::onFailure);
-        return new TransactionSync(session, store(), jtaTransactions, traits);
+        TransactionSync transaction = new TransactionSync(session, store(), jtaTransactions, traits);
+        SessionInternals.observeFailures(
+                session, new StaleEntryEvictor(session)::onFailure, transaction::onCommitFailure);
+        return transaction;
     }
 
     private void observe(SharedSessionContractImplementor session) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.local.LocalStore;
 import jakarta.persistence.Column;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
@@ -48,6 +49,43 @@ class JoinedAnyTest {
         @Column(name = "kind")
         @JoinColumn(name = "target")
         Object target;
+    }
+
+    @Embeddable
+    static class Pointer {
+        String label;
+
+        @Any
+        @AnyKeyJavaClass(String.class)
+        @AnyDiscriminatorValue(discriminator = "S", entity = Shortcut.class)
+        @Column(name = "kind")
+        @JoinColumn(name = "target")
+        Object target;
+    }
+
+    @Entity(name = "Shortcut")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Shortcut {
+        @Id
+        String id;
+
+        Pointer pointer;
+    }
+
+    @Test
+    void aMisreadTargetInAnEmbeddableIsNotCached() {
+        try (SessionFactory factory = new Databases()
+                .open(
+                        Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)),
+                        Shortcut.class)) {
+            factory.inTransaction(session -> session.createNativeMutationQuery(
+                            "insert into Shortcut (id, label, kind, target) values ('a', '', 'S', 'b'), ('b', '', null, null)")
+                    .executeUpdate());
+            factory.inTransaction(session -> session.find(Shortcut.class, "a"));
+
+            factory.inTransaction(session ->
+                    assertThat(session.find(Shortcut.class, "b").pointer.target).isNull());
+        }
     }
 
     @Test

@@ -64,4 +64,15 @@ public final class PostgresqlReplica implements AutoCloseable {
     public void close() throws IOException {
         process.close();
     }
+
+    /** Makes the replica miss all later commits. */
+    public void disconnect() {
+        awaitReplay();
+        execute(url(primary), "alter system set primary_conninfo = ''", "select pg_reload_conf()");
+        awaitTrue("count(*) = 0 from pg_stat_wal_receiver");
+    }
+
+    public void promote() {
+        execute(url(primary), "select pg_promote()");
+    }
 }

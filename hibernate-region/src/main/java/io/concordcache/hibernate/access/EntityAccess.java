@@ -14,6 +14,7 @@ import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
 import java.util.Arrays;
@@ -36,8 +37,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches the state of entities. */
 public final class EntityAccess extends DomainAccess implements EntityDataAccess {
+    private final LostCommitEvictor lostCommits;
+
     <R extends BaseRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.ENTITY, role.getFullPath()), type);
+        lostCommits = new LostCommitEvictor(region);
     }
 
     @Override
@@ -83,23 +87,53 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     boolean store(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
         long rowVersion = RowVersions.rank(version);
-        int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(load.session(), key, rowVersion);
+        if (rowVersion == RowVersions.NONE) {
+            return super.store(load, key, value, version);
+        }
+        int order = compareWithCached(load.session(), key, rowVersion);
+        HitSampler sampler = context().sampler();
+        if (order != 0 && sampler != null) {
+            sampler.beforeHealing(load.session());
+        }
         String tenant = load.session().getTenantIdentifier();
+        Runnable evictParts = () -> StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
         if (order > 0) {
-            HitSampler sampler = context().sampler();
-            if (sampler != null) {
-                sampler.beforeHealing(load.session());
-            }
-            StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
+            evictParts.run();
             return load.replace(value, rowVersion);
         }
+        if (value == null) {
+            return false;
+        }
+        TransactionSync transaction = TransactionSync.of(load.session());
+        LostCommitEvictor.Load fromPrimary = transaction.view().isOnReplica()
+                ? null
+                : new LostCommitEvictor.Load(
+                        key.bytes(),
+                        transaction.getCachingTimestamp(),
+                        transaction.startNanos(),
+                        stored -> compareWithStored(rowVersion, key, stored) < 0,
+                        evictParts);
+        if (order < 0 && fromPrimary != null) {
+            lostCommits.onLowerVersion(fromPrimary);
+        }
         return order == 0
-                && value != null
-                && load.put(value, rowVersion, replaced -> {
-                    if (compare(rowVersion, key, context().values().read(region().getName(), tag(), replaced)) > 0) {
-                        StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
+                && load.put(value, rowVersion, outcome -> {
+                    Bytes replaced = outcome.beforeValue();
+                    if (replaced != null) {
+                        context().store().runLater(() -> {
+                            if (compareWithStored(rowVersion, key, replaced) != 0) {
+                                evictParts.run();
+                            }
+                        });
                     }
+                    return fromPrimary != null && outcome.status() == Outcome.Status.FAILED
+                            ? lostCommits.onRefusal(fromPrimary, outcome.afterVersion())
+                            : null;
                 });
+    }
+
+    private int compareWithStored(long rowVersion, RegionKey key, Bytes stored) {
+        return compare(rowVersion, key, context().values().read(region().getName(), tag(), stored));
     }
 
     /** Compares a loaded row's version with that of the entry. Returns 0 if this node has none, and the store then compares them. */

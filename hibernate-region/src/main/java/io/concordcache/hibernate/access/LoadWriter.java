@@ -8,8 +8,10 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Outcome;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,11 @@ record LoadWriter(
     }
 
     /** See {@link RegionWriter#offerLoad}. */
-    boolean put(Object value, long rowVersion, Consumer<Bytes> onReplaced) {
+    boolean put(Object value, long rowVersion, Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
         Bytes state = isMinimal && region.reader().containsLocally(key, tag) ? null : encode(value);
         return state != null
                 && !(isMinimal && region.writer().wasSent(key, state, transaction()))
-                && offer(state, rowVersion, onReplaced);
+                && offer(state, rowVersion, followUp);
     }
 
     /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored now. */
@@ -47,8 +49,8 @@ record LoadWriter(
         return state != null && send(state, () -> region.writer().refresh(key, state, rowVersion, transaction()));
     }
 
-    private boolean offer(Bytes state, long rowVersion, Consumer<Bytes> onReplaced) {
-        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), onReplaced));
+    private boolean offer(Bytes state, long rowVersion, Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
+        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), followUp));
     }
 
     private boolean send(Bytes state, BooleanSupplier sending) {

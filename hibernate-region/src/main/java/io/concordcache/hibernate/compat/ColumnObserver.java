@@ -66,7 +66,8 @@ final class ColumnObserver {
         JdbcMappingContainer type = column.getExpressionType();
         return type != null
                 && type.getJdbcTypeCount() == 1
-                && ImmutableTypes.contains(type.getSingleJdbcMapping().getJdbcJavaType().getJavaTypeClass());
+                && ImmutableTypes.contains(
+                        type.getSingleJdbcMapping().getJdbcJavaType().getJavaTypeClass());
     }
 
     private static SqlSelection decorate(SqlSelection column, Consumer<Object> listener) {
@@ -92,7 +93,8 @@ final class ColumnObserver {
         }
 
         @Override
-        public @Nullable Object extract(CallableStatement call, String name, WrapperOptions options) throws SQLException {
+        public @Nullable Object extract(CallableStatement call, String name, WrapperOptions options)
+                throws SQLException {
             return target.extract(call, name, options);
         }
     }

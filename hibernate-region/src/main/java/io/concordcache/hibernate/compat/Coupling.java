@@ -52,6 +52,8 @@ enum Coupling {
             Need.ALWAYS, "resource.transaction.spi.TransactionCoordinatorBuilder#buildTransactionCoordinator/2"),
     LOGICAL_CONNECTION(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#logicalConnection"),
     PHYSICAL_CONNECTION(Need.ALWAYS, "resource.jdbc.spi.LogicalConnectionImplementor#getPhysicalConnection/0"),
+    STATEMENT_INSPECTOR(Need.ALWAYS, "internal.JdbcSessionContextImpl#statementInspector"),
+    COMMIT_FAILURE(Need.ALWAYS, "engine.spi.ExceptionConverter#convertCommitException/1"),
     EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
     REFRESH(Need.ALWAYS, "event.spi.RefreshEventListener#onRefresh/1"),
     UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),

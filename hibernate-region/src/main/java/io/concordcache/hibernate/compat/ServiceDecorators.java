@@ -121,8 +121,10 @@ public final class ServiceDecorators {
                     MutationExecutor.class,
                     created,
                     (method, arguments, invocation) -> Coupling.EXECUTE_MUTATION.hasName(method)
-                            ? Proxies.proceed(
+                            ? execute(
                                     invocation,
+                                    listener,
+                                    session,
                                     listener.beforeMutation(
                                             session,
                                             Mutation.of(
@@ -154,7 +156,9 @@ public final class ServiceDecorators {
                 JdbcSelectExecutor.class,
                 standard,
                 (method, arguments, invocation) -> aroundStatement(
-                        method, arguments, ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
+                        method,
+                        arguments,
+                        ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
         return Proxies.of(JdbcServices.class, services, (method, arguments, invocation) -> {
             if (Coupling.SELECT_EXECUTOR.hasName(method)) {
                 return selects;
@@ -180,7 +184,8 @@ public final class ServiceDecorators {
                     if (listener == null) {
                         break;
                     }
-                    Object result = Proxies.proceed(invocation, listener.beforeStatement(context, statement));
+                    Object result = execute(
+                            invocation, listener, context.getSession(), listener.beforeStatement(context, statement));
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         listener.onCursorOpened(context, statement);
                     } else {
@@ -191,5 +196,21 @@ public final class ServiceDecorators {
             }
         }
         return invocation.proceed();
+    }
+
+    private static @Nullable Object execute(
+            Proxies.Invocation statement,
+            StatementListener listener,
+            SharedSessionContractImplementor session,
+            Runnable after)
+            throws Throwable {
+        try {
+            return statement.proceed();
+        } catch (RuntimeException e) {
+            listener.onFailure(session, e);
+            throw e;
+        } finally {
+            after.run();
+        }
     }
 }

@@ -106,12 +106,22 @@ public final class SessionInternals {
                 || coordinator.getTransactionCoordinatorBuilder().isJta();
     }
 
-    /** Reports the exceptions that a session is about to throw, for which Hibernate has no event. */
-    public static void observeFailures(SharedSessionContractImplementor session, Consumer<Throwable> listener) {
+    /**
+     * Reports the exceptions that a session is about to throw, for which Hibernate has no event.
+     *
+     * @param commitListener then also receives those of a commit
+     */
+    public static void observeFailures(
+            SharedSessionContractImplementor session,
+            Consumer<Throwable> listener,
+            Consumer<Throwable> commitListener) {
         var unused = session.getExceptionConverter(); // creates it
         Proxies.decorate(Coupling.EXCEPTION_CONVERTER.member(), session, (method, arguments, invocation) -> {
             if (arguments != null && arguments[0] instanceof Throwable failure) {
                 listener.accept(failure);
+                if (Coupling.COMMIT_FAILURE.hasName(method)) {
+                    commitListener.accept(failure);
+                }
             }
             return invocation.proceed();
         });

@@ -19,6 +19,9 @@ public interface StatementListener {
     /** Receives a value that a query has read for the query cache, before the application can edit it. */
     void onMutableColumn(ExecutionContext execution, Object value);
 
+    /** Follows a statement that has failed, and precedes what was returned for it. */
+    void onFailure(SharedSessionContractImplementor session, RuntimeException failure);
+
     /** Follows a query whose rows Hibernate will read later. */
     void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
 

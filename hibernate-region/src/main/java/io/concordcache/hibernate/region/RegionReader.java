@@ -110,8 +110,7 @@ public final class RegionReader {
     }
 
     /** Returns the entry by a linearizable read, or null. */
-    @Nullable
-    Entry entry(Bytes key) {
+    public @Nullable Entry entry(Bytes key) {
         return store.readInTime(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
     }
 
@@ -136,9 +135,7 @@ public final class RegionReader {
         if (known != null
                 && Boolean.TRUE.equals(
                         store.read(region, () -> known.isCurrent(reader, key, ReadLevel.LINEARIZABLE)))) {
-            return isVisible.test(known.version())
-                    ? known.forSession()
-                    : MissReason.BYPASSED_ISOLATION;
+            return isVisible.test(known.version()) ? known.forSession() : MissReason.BYPASSED_ISOLATION;
         }
         long revision = reader.revision(key);
         Object found = store.readInTime(
@@ -151,7 +148,8 @@ public final class RegionReader {
             return MissReason.BYPASSED_ISOLATION;
         }
         if (near == null) {
-            return Objects.requireNonNullElse(values.read(region.getName(), tag, entry.value()), MissReason.OTHER_MAPPING);
+            return Objects.requireNonNullElse(
+                    values.read(region.getName(), tag, entry.value()), MissReason.OTHER_MAPPING);
         }
         if (known != null && known.isDecodedFrom(entry)) {
             near.put(key, known.renewed(revision, entry));

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +65,33 @@ public final class RegionWriter {
         return offer(key, new Command.Invalidate(region.slot(key)));
     }
 
-    /** Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch.
+    /** Evicts an entry unless it has been replaced. Does not wait; local reads of the key do. */
+    public CompletableFuture<Void> evictVersion(Bytes key, long version) {
+        forgetSent(key);
+        CompletableFuture<List<Outcome>> eviction = store.store()
+                .submit(new Command.Write(region.cacheId(), key, new Condition.VersionIs(version), Mutation.EVICT));
+        var unused = track(key, eviction, () -> DONE);
+        return CompletableFuture.allOf(eviction);
+    }
+
+    /** As {@link StoreConnection#syncClock}, within the read deadline. */
+    public void advanceClock() {
+        if (offerInvalidation(Bytes.EMPTY)) {
+            awaitPending(Bytes.EMPTY);
+        }
+    }
+
+    /**
+     * Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch.
      *
-     * @param onReplaced receives, in the background, another value that a versioned load has replaced
+     * @param followUp runs on a store thread, and must not block; local reads of the key also wait for its result, unless that is null
      */
     public boolean offerLoad(
-            Bytes key, Bytes value, long rowVersion, TransactionSync transaction, Consumer<Bytes> onReplaced) {
+            Bytes key,
+            Bytes value,
+            long rowVersion,
+            TransactionSync transaction,
+            Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
         if (!store.acceptsLoad(region)) {
             return false;
         }
@@ -78,13 +99,12 @@ public final class RegionWriter {
         Command.PutFromLoad load = load(key, value, rowVersion, transaction);
         CompletableFuture<List<Outcome>> queued = store.loads()
                 .add(region, load, transaction.view().nextLoad(load.began()))
-                .thenApply(outcomes -> {
+                .thenCompose(outcomes -> {
                     counters.onLoadOutcome(key, outcomes.get(0));
-                    Bytes replaced = outcomes.get(0).beforeValue();
-                    if (replaced != null) {
-                        store.runLater(() -> onReplaced.accept(replaced));
-                    }
-                    return outcomes;
+                    CompletableFuture<Void> next = followUp.apply(outcomes.get(0));
+                    return next == null
+                            ? CompletableFuture.completedFuture(outcomes)
+                            : next.thenApply(none -> outcomes);
                 });
         Pending earlier = pending.get(key); // an eviction must not be forgotten along with the load that follows it
         remember(key, new Pending(settle(key, queued, () -> DONE), earlier == null || earlier.isLoad));

@@ -72,7 +72,7 @@ public final class StatementInvalidator implements StatementListener {
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         TransactionSync.of(session).reads().forgetLastQuery();
         TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
-        return TransactionSync.of(session).locks().lockForStatement(() -> {
+        Runnable release = TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             SessionLocks locks = TransactionSync.of(session).locks();
             List<RoleHandle> announced = locks.rows().takeAnnounced();
@@ -97,6 +97,11 @@ public final class StatementInvalidator implements StatementListener {
             }
             lockSpaces(session, spaces);
         });
+        Runnable releaseCommitted = TransactionSync.of(session).lockIfCommitting(statement.getSqlString());
+        return () -> {
+            releaseCommitted.run();
+            release.run();
+        };
     }
 
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
@@ -124,10 +129,16 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public void onMutableColumn(ExecutionContext execution, Object value) {
-        SessionReads.Query query = TransactionSync.of(execution.getSession()).reads().query();
+        SessionReads.Query query =
+                TransactionSync.of(execution.getSession()).reads().query();
         if (query != null) {
             query.snapshots().add(value, context.values().marshaller());
         }
+    }
+
+    @Override
+    public void onFailure(SharedSessionContractImplementor session, RuntimeException failure) {
+        TransactionSync.of(session).locks().onStatementFailure(failure);
     }
 
     @Override

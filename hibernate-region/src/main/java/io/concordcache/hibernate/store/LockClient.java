@@ -49,6 +49,10 @@ public final class LockClient {
         this.pending = new PendingUnlocks(store);
     }
 
+    public long timeoutMillis() {
+        return settings.lockTimeout().toMillis();
+    }
+
     public CommitPredictor predictor() {
         return predictor;
     }
@@ -205,10 +209,15 @@ public final class LockClient {
         }
     }
 
-    private List<Command.VersionFloor> floorsOf(Unlock unlock) {
-        long millis = Math.max(
+    /** Returns how long after a commit the database may still show an older version of its rows. */
+    public long versionFloorMillis() {
+        return Math.max(
                 settings.lockTimeout().toMillis(),
                 settings.visibility().replicaLag().toMillis());
+    }
+
+    private List<Command.VersionFloor> floorsOf(Unlock unlock) {
+        long millis = versionFloorMillis();
         return unlock.versions.entrySet().stream()
                 .map(each -> new Command.VersionFloor(each.getKey(), each.getValue(), millis))
                 .toList();

@@ -21,12 +21,14 @@ final class CommitBarrier {
     private static final Logger LOG = Log.of(CommitBarrier.class);
 
     private final SharedSessionContractImplementor owner;
+    private final CommitTracker commits;
     private final Set<Runnable> postponed = new LinkedHashSet<>();
     private boolean isOpen;
     private boolean isObserving;
 
-    CommitBarrier(SharedSessionContractImplementor owner) {
+    CommitBarrier(SharedSessionContractImplementor owner, CommitTracker commits) {
         this.owner = owner;
+        this.commits = commits;
     }
 
     /** A stateless session does not announce its commit. It is observed from the start, because a first write may follow the commit's callbacks. */
@@ -69,6 +71,7 @@ final class CommitBarrier {
             @Override
             public void beforeCompletion() {
                 close();
+                commits.beforeCommit();
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,6 +41,17 @@ final class ConditionalLocks {
     /** Returns the timestamp from which the role's entries may yet be locked, or {@link Long#MAX_VALUE}. */
     long atRiskSince(RoleHandle role) {
         return atRiskSince.getOrDefault(role, Long.MAX_VALUE);
+    }
+
+    /** Returns locks that cover the given ones, and the failure of all checks. */
+    Map<RoleHandle, RoleLock> addTo(Map<RoleHandle, RoleLock> locks) {
+        Map<RoleHandle, RoleLock> all = new LinkedHashMap<>(locks);
+        atRiskSince.forEach((role, since) -> {
+            if (since != Long.MAX_VALUE) {
+                all.merge(role, RoleLock.storedSince(since), RoleLock::union);
+            }
+        });
+        return all;
     }
 
     /** Requests the locks of the failed checks, and forgets all. */

@@ -74,7 +74,7 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
             return failed.stream().mapToObj(checks::get).toList();
         }
         // A role's name alone may exceed the limit on keys.
-        LockRequest byRole = coarsened(role -> role);
+        LockRequest byRole = byRole();
         if (byRole.tryLock(store, id, timeoutMillis, failed)
                 || coarsened(role -> RoleHandle.ofRegion(role.region())).tryLock(store, id, timeoutMillis, failed)) {
             byRole.roleLocks.keySet().forEach(onCoarsened);
@@ -98,6 +98,10 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                 throw new CacheException(
                         "a region was destroyed while this transaction was writing to it; retry the transaction");
         };
+    }
+
+    LockRequest byRole() {
+        return coarsened(role -> role);
     }
 
     /** Query spaces are few, and keep their own locks. */

@@ -21,6 +21,7 @@ public final class SessionConnection {
     private final SharedSessionContractImplementor session;
     private final ReadView view;
     private final CommitBarrier barrier;
+    private final CommitTracker commits;
     private final Runnable onExposure;
     private boolean isExposed;
 
@@ -34,15 +35,21 @@ public final class SessionConnection {
     private boolean hasImplicitWrites;
 
     /** @param onExposure runs each time that the application takes the connection */
-    SessionConnection(SharedSessionContractImplementor session, ReadView view, Runnable onExposure) {
+    SessionConnection(
+            SharedSessionContractImplementor session, ReadView view, CommitTracker commits, Runnable onExposure) {
         this.view = view;
-        this.barrier = new CommitBarrier(session);
+        this.commits = commits;
+        this.barrier = new CommitBarrier(session, commits);
         this.session = session;
         this.onExposure = onExposure;
     }
 
     CommitBarrier barrier() {
         return barrier;
+    }
+
+    CommitTracker commits() {
+        return commits;
     }
 
     public ReadView view() {
@@ -83,6 +90,7 @@ public final class SessionConnection {
             case APPLICATION, SPRING_JDBC -> {
                 beforeStatement(connection);
                 view.onExposure(user);
+                commits.onExposure(user);
                 expose();
             }
             case HIBERNATE -> {

@@ -2,13 +2,12 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.store.ClearCause;
-import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.jdbc.CommitFailures;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
@@ -138,6 +137,9 @@ public final class SessionLocks {
 
     /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */
     public void recordWrite() {
+        if (purpose == Purpose.READ) {
+            connection.get().commits().onWrite();
+        }
         purpose = Purpose.WRITE;
         transaction.get().addWriter(this);
     }
@@ -516,28 +518,56 @@ public final class SessionLocks {
             connection.get().afterWriteWithoutTransaction();
         }
         if (!successful) {
-            lock.beforeRollbackRelease();
-        }
-        LockId held = lock.heldId();
-        if (held != null) {
-            if (!successful || (mode == Mode.PER_CHANGE && connection.get().hasImplicitWrites())) {
+            releaseAfterFailure();
+        } else if (lock.needsRelease() && transaction.get().hasUnansweredCommit()) {
+            repair().holdUntilExpiry();
+        } else if (lock.isHeld()) {
+            if (mode == Mode.PER_CHANGE && connection.get().hasImplicitWrites()) {
                 discardFillsSoFar();
             }
             roles.asMap().keySet().forEach(items::discardFills);
-            LockRequest all = allLocks();
-            LockClient.Unlock unlock = new LockClient.Unlock(
-                    held,
-                    items.writtenValues(),
-                    store.clearer().hasPrefixLocks() ? items.writtenVersions() : Map.of(),
-                    all.marks(),
-                    all.roles());
-            if (lock.mayBeLost()) {
-                store.locks().unlockAndWait(unlock);
-            } else {
-                store.locks().unlock(unlock);
-            }
+            lock.releaseWith(items).run();
             roles.countClears();
         }
+        reset();
+    }
+
+    private void releaseAfterFailure() {
+        rows.recordRollback(transaction.get().startTimestamp());
+        lock.beforeRollbackRelease();
+        discardFillsSoFar();
+        CommitTracker commits = connection.get().commits();
+        boolean mayHaveCommitted = purpose == Purpose.WRITE && hasChanged() && commits.mayHaveCommitted();
+        if (!lock.needsRelease() && !mayHaveCommitted) {
+            return;
+        }
+        RepairLock repair = repair();
+        Runnable release = () -> {};
+        if (lock.isHeld() || mayHaveCommitted) {
+            release = lock.isHeld() ? lock.releaseWith(items) : repair::invalidate;
+            roles.countClears();
+        }
+        commits.afterFailure(release, purpose == Purpose.WRITE ? repair::holdUntilExpiry : release);
+    }
+
+    /** Without a transaction, each statement is a commit. */
+    public void onStatementFailure(RuntimeException failure) {
+        if (mode == Mode.PER_CHANGE && lock.needsRelease() && CommitFailures.isOutcomeUnknown(failure)) {
+            repair().holdUntilExpiry();
+            reset();
+        }
+    }
+
+    /** Locks the deferred changes while a statement commits them, and returns what to run after it. */
+    Runnable lockForImplicitCommit() {
+        return mode == Mode.DEFERRED && purpose == Purpose.WRITE && hasChanged() ? repair().acquire() : () -> {};
+    }
+
+    private RepairLock repair() {
+        return lock.repairOf(new LockRequest(allLocks().keys(), conditional.addTo(roles.asMap()), List.of()));
+    }
+
+    private void reset() {
         lock.reset();
         items.clear();
 
@@ -545,9 +575,6 @@ public final class SessionLocks {
         conditional.clear();
 
         rows.afterCompletion();
-        if (!successful) {
-            rows.recordRollback(transaction.get().startTimestamp());
-        }
         spaces.clear();
         reportedSpaces.clear();
         purpose = Purpose.READ;

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.raft.jdbc.NarayanaCommits;
 import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -27,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedTransaction<S> {
     private final long began;
+    private final long beganNanos = System.nanoTime();
     private final CopyOnWriteArrayList<S> changed = new CopyOnWriteArrayList<>();
+
+    private volatile boolean mayHaveCommitted;
+    private @Nullable Transaction jta;
 
     SharedTransaction(long began) {
         this.began = began;
@@ -35,6 +41,33 @@ public final class SharedTransaction<S> {
 
     long startTimestamp() {
         return began;
+    }
+
+    long startNanos() {
+        return beganNanos;
+    }
+
+    /** Notes a statement that may commit the changes so far. */
+    void recordPossibleCommit() {
+        mayHaveCommitted = true;
+    }
+
+    boolean mayHaveCommitted() {
+        return mayHaveCommitted;
+    }
+
+    /** Returns whether this is a JTA transaction that is completing now, and a resource has not answered its commit. It may still count as committed. */
+    boolean hasUnansweredCommit() {
+        return jta != null && NarayanaCommits.isOutcomeUnknown(jta);
+    }
+
+    /** Returns whether this is a JTA transaction whose manager reports an unknown outcome. */
+    boolean hasUnknownStatus() {
+        try {
+            return jta != null && jta.getStatus() == Status.STATUS_UNKNOWN;
+        } catch (SystemException | RuntimeException e) {
+            return true;
+        }
     }
 
     /** Registers a session that has uncommitted changes. */
@@ -77,6 +110,7 @@ public final class SharedTransaction<S> {
                 if (transaction == null) {
                     return own;
                 }
+                own.jta = transaction;
                 Object id = platform.getTransactionIdentifier(transaction);
                 SharedTransaction<S> first = running.putIfAbsent(id, own);
                 if (first != null) {

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
@@ -11,6 +12,7 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,6 +38,9 @@ final class TransactionLock {
 
     /** Keeps a rollback from waiting for a store that has just failed the commit. */
     private boolean hasTriedPostponed;
+
+    /** Whether the store has left a request of this transaction unacknowledged. */
+    private boolean hasFailed;
 
     private final Runnable atBarrier = this::acquirePostponed;
 
@@ -143,7 +148,7 @@ final class TransactionLock {
     }
 
     /** Returns whether the store may have lost the lock, which only the unlock's outcome tells. */
-    boolean mayBeLost() {
+    private boolean mayBeLost() {
         return lockGeneration != store.generation() || isHalfExpired();
     }
 
@@ -152,10 +157,27 @@ final class TransactionLock {
         return lock != null || unlocked != null;
     }
 
-    /** Returns null if no lock was acquired, or it was abandoned. */
-    @Nullable
-    LockId heldId() {
-        return unlocked == null ? lock : null;
+    /** Returns false if no lock was acquired, or it was abandoned. */
+    boolean isHeld() {
+        return lock != null && unlocked == null;
+    }
+
+    /** Returns what releases the lock that is held now, and caches the written state. */
+    Runnable releaseWith(LockedEntries entries) {
+        LockRequest all = allLocks.get();
+        LockClient.Unlock unlock = new LockClient.Unlock(
+                Objects.requireNonNull(lock),
+                entries.writtenValues(),
+                store.clearer().hasPrefixLocks() ? entries.writtenVersions() : Map.of(),
+                all.marks(),
+                all.roles());
+        return mayBeLost()
+                ? () -> store.locks().unlockAndWait(unlock)
+                : () -> store.locks().unlock(unlock);
+    }
+
+    RepairLock repairOf(LockRequest changes) {
+        return new RepairLock(store, changes, !hasFailed);
     }
 
     boolean isHalfExpired() {
@@ -163,7 +185,7 @@ final class TransactionLock {
     }
 
     private long timeoutMillis() {
-        return session.getFactory().getCache().getRegionFactory().getTimeout();
+        return store.locks().timeoutMillis();
     }
 
     /** Locks for a transaction that has changed nothing, and therefore commits in any case. Returns false if that fails. */
@@ -246,6 +268,9 @@ final class TransactionLock {
             return sent != null && sent.satisfies(request)
                     ? List.of()
                     : request.acquire(store, id, timeoutMillis(), onCoarsened);
+        } catch (StoreException e) {
+            hasFailed = true;
+            throw e;
         } finally {
             request.regions().forEach(region -> region.recordWaitSince(began));
         }
@@ -276,6 +301,7 @@ final class TransactionLock {
     void reset() {
         shape.finish(false);
         hasTriedPostponed = false;
+        hasFailed = false;
         isPostponed = false;
         if (early != null) {
             early.release();

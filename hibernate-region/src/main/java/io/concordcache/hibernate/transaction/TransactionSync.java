@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
@@ -36,6 +37,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         connection = new SessionConnection(
                 session,
                 new ReadView(session, store, database),
+                new CommitTracker(session, () -> own, this::failWriters),
                 () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
         reads = new SessionReads(session, store.loads(), locks::ownsTransaction, this::connection);
@@ -94,6 +96,11 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return !mayBeUndone && reads.sendAfterCommit(value, send);
     }
 
+    /** Returns the {@link System#nanoTime} at which the transaction began, or else the session. */
+    public long startNanos() {
+        return shared().startNanos();
+    }
+
     @Override
     public long getCachingTimestamp() {
         return view().loadTimestamp(shared().startTimestamp());
@@ -126,6 +133,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         locks.onJoin();
         connection.barrier().onJoin();
         own = jtaTransactions.join(session, connection.view()::startTimestamp);
+        connection.commits().onJoin();
         connection.view().onJoin(own.startTimestamp());
     }
 
@@ -134,6 +142,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         connection.barrier().close();
         reads.beforeCompletion();
         locks.beforeCompletion();
+        connection.commits().beforeCommit();
     }
 
     @Override
@@ -147,5 +156,33 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         locks.onLeave();
         connection.afterCompletion();
         reads.reset();
+    }
+
+    /** Receives the exception that a commit is about to throw. */
+    public void onCommitFailure(Throwable failure) {
+        if (SessionInternals.usesJta(session)) {
+            return;
+        }
+        TransactionSync owner = owner();
+        owner.connection.commits().onCommitFailure(failure);
+        // Older versions of Hibernate report no completion.
+        if (owner.own.hasWriters() && !owner.session.isTransactionInProgress()) {
+            owner.transactionCompleted(false);
+            owner.failWriters();
+        }
+    }
+
+    private void failWriters() {
+        own.writers().forEach(each -> each.complete(false));
+    }
+
+    /** Locks the transaction's changes for a statement that commits them, such as DDL. Returns what to run after it. */
+    public Runnable lockIfCommitting(String sql) {
+        if (SqlEffect.of(sql, session.getJdbcServices().getDialect()) != SqlEffect.COMMITS) {
+            return () -> {};
+        }
+        List<Runnable> releases =
+                shared().writers().map(SessionLocks::lockForImplicitCommit).toList();
+        return () -> releases.forEach(Runnable::run);
     }
 }

@@ -43,6 +43,11 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
+    public void onFailure(SharedSessionContractImplementor session, RuntimeException failure) {
+        next.onFailure(session, failure);
+    }
+
+    @Override
     public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
         next.onCursorOpened(execution, query);
     }

@@ -13,6 +13,7 @@ import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.util.Date;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.ColumnDefault;
@@ -137,5 +138,12 @@ final class AttributeEntities {
     static class Charge extends Row {
         @ManyToOne(fetch = FetchType.LAZY)
         Invoice invoice;
+    }
+
+    @Entity(name = "Scan")
+    @Cache(usage = READ_WRITE)
+    static class Scan extends Row {
+        byte[] pixels;
+        Date taken;
     }
 }

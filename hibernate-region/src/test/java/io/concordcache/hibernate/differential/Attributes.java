@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
@@ -179,6 +180,8 @@ final class Attributes {
             case "String" -> "v" + number;
             case "BigDecimal" -> BigDecimal.valueOf(12_345, number - 1);
             case "Instant" -> Instant.ofEpochSecond(1_700_000_000, number * 500L);
+            case "Date" -> new Date(1_700_000_000_000L + number * 1000L);
+            case "byte[]" -> new byte[] {(byte) number};
             case "DayOfWeek" -> DayOfWeek.of(number + 1);
             case "Double" -> number / 7.0;
             case "OffsetTime" -> OffsetTime.of(12, number, 0, number % 2 * 123_456_789, ZoneOffset.ofHours(number));
@@ -188,6 +191,25 @@ final class Attributes {
             case "Address" -> new AttributeEntities.Address("v" + number, number);
             default -> finder.apply(type, id(type, number % Step.IDS));
         };
+    }
+
+    /** Changes the mutable values of a result in place, and returns it. */
+    static Object edit(Object proxy) {
+        Object value = Hibernate.unproxy(proxy);
+        if (value instanceof Date date) {
+            date.setTime(date.getTime() + 1000);
+        } else if (value instanceof byte[] bytes) {
+            bytes[0] = (byte) ((bytes[0] + 1) % Step.VALUES);
+        } else if (value instanceof List<?> all) {
+            all.forEach(Attributes::edit);
+        } else if (value instanceof Object[] tuple) {
+            edit(Arrays.asList(tuple));
+        } else if (value != null && isEntity(value.getClass())) {
+            writableFields(value.getClass()).stream()
+                    .filter(field -> !isJoinable(field))
+                    .forEach(field -> edit(read(field, value)));
+        }
+        return value;
     }
 
     /** Prints a value, and follows associations to the given depth. */
@@ -202,6 +224,12 @@ final class Attributes {
         }
         if (value instanceof ZonedDateTime time) {
             return time.toInstant().toString();
+        }
+        if (value instanceof Date date) {
+            return String.valueOf(date.getTime());
+        }
+        if (value instanceof byte[] bytes) {
+            return Arrays.toString(bytes);
         }
         if (value instanceof Object[] tuple) {
             return print(Arrays.asList(tuple), depth);

@@ -71,14 +71,12 @@ abstract class DifferentialContract {
         }
     }
 
-    /** Each subclass takes other seeds. */
     @ParameterizedTest
     @MethodSource("models")
     void theCacheChangesNoAnswer(Model model) {
         long rounds =
                 isSampled(model) ? SampleSize.of("differential.rounds", 2) : Long.getLong("differential.rounds", 2);
-        long firstSeed =
-                Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
+        long firstSeed = firstSeed();
         long transactions = rounds * Comparison.ROUND_TRANSACTIONS;
         try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings(model))) {
             assertThat(comparison.findDifference(firstSeed, rounds)).isEmpty();
@@ -102,6 +100,27 @@ abstract class DifferentialContract {
                         .isEmpty();
             }
         }
+    }
+
+    /** The long tier takes all. */
+    Stream<Model> modelsForRollbacks() {
+        return models().filter(model -> System.getProperty("differential.rounds") != null
+                || model == Model.MUTABLE_VALUES
+                || model == Model.ONE_TO_MANY);
+    }
+
+    @ParameterizedTest
+    @MethodSource("modelsForRollbacks")
+    void editsAndEarlyCommitsChangeNoAnswer(Model model) {
+        try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings(model))) {
+            assertThat(comparison.findDifference(firstSeed(), 1, random -> Rollbacks.random(model, random)))
+                    .isEmpty();
+        }
+    }
+
+    /** Each subclass takes other seeds. */
+    private long firstSeed() {
+        return Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
     }
 
     Stream<Model> modelsWithoutConstraints() {

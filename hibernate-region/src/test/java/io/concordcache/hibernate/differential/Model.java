@@ -52,6 +52,7 @@ enum Model {
     FILTERS(VisibilityEntities.Inbox.class, VisibilityEntities.Mail.class, VisibilityEntities.Secret.class),
     TENANTS(VisibilityEntities.Tariff.class, VisibilityEntities.Contract.class),
     BAGS(AssociationEntities.Post.class, AssociationEntities.Label.class),
+    MUTABLE_VALUES(AttributeEntities.Scan.class),
     UNIQUE_KEY(AssociationEntities.Customer.class, AssociationEntities.Card.class),
     NOT_SERIALIZABLE(ConversionEntities.Exam.class, ConversionEntities.Essay.class),
     COLLECTION_OWNERS(ConversionEntities.Treaty.class, ConversionEntities.Gift.class),

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Stateless;
 import java.lang.reflect.Field;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -159,6 +160,21 @@ final class ScriptRunner {
             case BULK_DELETE -> bulk("delete" + from, step);
             case NATIVE_UPDATE -> execute(updateAll(step), step);
             case NATIVE_DELETE -> execute("delete from " + table(step) + " where amount = " + step.value(), step);
+            case EDIT_RESULTS ->
+                Attributes.edit(
+                        switch (step.value() % 3) {
+                            case 0 -> find(step.type(), step.key());
+                            case 1 -> query(from + "where e.amount >= 0");
+                            default -> query("select e.id, " + (isJoin ? "e.amount" : path) + from);
+                        });
+            case TRUNCATE -> {
+                execute("truncate table " + table(step), step);
+                yield null;
+            }
+            case COMMIT_BY_JDBC -> {
+                session.doWork(Connection::commit);
+                yield null;
+            }
             case INSERT, UPDATE, MERGE, REFRESH, LOCK, DELETE, DELETE_REFERENCE -> write(step);
         };
     }

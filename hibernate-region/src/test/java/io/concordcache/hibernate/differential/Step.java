@@ -46,7 +46,11 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
         CHANGE_AND_FIND_MULTIPLE,
         UPDATE_WITH_CACHE_MODE,
         UPDATE_QUERIED,
-        DELETE_QUERIED;
+        DELETE_QUERIED,
+        /** Only {@link Rollbacks} draws this one and those that follow. */
+        EDIT_RESULTS,
+        TRUNCATE,
+        COMMIT_BY_JDBC;
 
         /** Returns whether {@link Probes} tries this operation in each round. */
         boolean isSpecial() {
@@ -59,7 +63,9 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
                         != Model.TIME_IDS; // without a cache, Hibernate misses the rows whose id it reads in another
                 // time zone
             }
-            return this == FIND_IN_HISTORY || this == QUERY_IN_HISTORY ? model.hasHistory() : this != EVICT_ALL;
+            return this == FIND_IN_HISTORY || this == QUERY_IN_HISTORY
+                    ? model.hasHistory()
+                    : this != EVICT_ALL && compareTo(EDIT_RESULTS) < 0;
         }
 
         boolean isRead() {

@@ -7,6 +7,7 @@ import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.raft.store.CacheStore;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
@@ -135,13 +136,17 @@ abstract class BankFixture {
         return Deployment.Layout.SINGLE_NODE;
     }
 
+    CacheStore wrap(CacheStore store) {
+        return store;
+    }
+
     String createDatabase() {
         return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     }
 
     @BeforeAll
     void deploy() throws Exception {
-        deployment = new Deployment(layout());
+        deployment = new Deployment(layout(), this::wrap);
     }
 
     @AfterAll
@@ -208,6 +213,42 @@ abstract class BankFixture {
 
     static String text(SessionFactory factory) {
         return factory.fromTransaction(session -> session.find(Note.class, 1L).text);
+    }
+
+    /** Reads the first account by id and by a cached query, on both nodes. */
+    void assertBalance(int expected) {
+        for (SessionFactory each : List.of(node, other, node, other)) {
+            each.inTransaction(session -> {
+                assertThat(balance(session, 1)).isEqualTo(expected);
+                assertThat(total(session)).isEqualTo(expected + 100);
+            });
+        }
+    }
+
+    /** Commits version 1 of the note, and waits until it is cached. */
+    void commitNewText() {
+        node.inTransaction(session -> {
+            Note note = session.find(Note.class, 1L);
+            note.text = "new";
+            note.tags.add("new");
+        });
+        await().pollDelay(Duration.ZERO).until(() -> selects(BankFixture::noteWithTags) == 0);
+    }
+
+    /** Returns the text by id and by a cached query, and the tags. */
+    static String noteWithTags(Session session) {
+        Note note = session.find(Note.class, 1L);
+        return note.text + " "
+                + session.createSelectionQuery("select text from Note where id = 1", String.class)
+                        .setCacheable(true)
+                        .getSingleResult()
+                + " " + List.copyOf(note.tags);
+    }
+
+    static String queryText(Session session) {
+        return session.createSelectionQuery("from Note where id = 1", Note.class)
+                .getSingleResult()
+                .text;
     }
 
     long selects(Consumer<Session> work) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.query.SelectionQuery;
+import org.hibernate.query.TupleTransformer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,19 +52,26 @@ class MutableStateTest {
         FIND_BY_DATE(session -> with(MutableEntities.date(), id -> session.find(Day.class, id))),
         FIND_WITH_A_CALLBACK(session -> session.find(Memo.class, 0L)),
         NATURAL_ID(session -> session.bySimpleNaturalId(Seat.class).load("seat 1")),
-        MUTABLE_NATURAL_ID(session -> with(new byte[] {1}, code -> session.byNaturalId(Day.class).using("code", code).load())),
+        MUTABLE_NATURAL_ID(session -> with(
+                new byte[] {1},
+                code -> session.byNaturalId(Day.class).using("code", code).load())),
         QUERY(session -> query(session, "from Document").list()),
-        QUERY_WITH_A_FETCH(session -> query(session, "from Document d join fetch d.scans").list()),
+        QUERY_WITH_A_FETCH(
+                session -> query(session, "from Document d join fetch d.scans").list()),
         QUERY_WITH_A_CALLBACK(session -> query(session, "from Memo").list()),
-        QUERY_WITH_A_PARAMETER(session -> with(MutableEntities.date(), id -> query(session, "from Day where id = :id").setParameter("id", id).list())),
-        COLUMNS(session -> query(session, "select properties, tags, digest, term, price, picture from Document").list()),
+        QUERY_WITH_A_PARAMETER(session -> with(
+                MutableEntities.date(),
+                id -> query(session, "from Day where id = :id")
+                        .setParameter("id", id)
+                        .list())),
+        COLUMNS(session -> query(session, "select properties, tags, digest, term, price, picture from Document")
+                .list()),
         ONE_COLUMN(session -> query(session, "select properties from Document").list()),
         ONE_ARRAY_COLUMN(session -> query(session, "select tags from Document").list()),
-        IMMUTABLE_COLUMNS(session -> query(session, "select id, title from Document").list()),
+        IMMUTABLE_COLUMNS(
+                session -> query(session, "select id, title from Document").list()),
         NATIVE_COLUMNS(session -> nativeQuery(session).list()),
-        TRANSFORMER(session -> nativeQuery(session)
-                .setTupleTransformer((row, aliases) -> ((byte[]) row[0])[0]++)
-                .list());
+        TRANSFORMER(session -> transform(nativeQuery(session), (row, aliases) -> ((byte[]) row[0])[0]++));
 
         private final Function<Session, Object> call;
 
@@ -73,6 +81,18 @@ class MutableStateTest {
 
         private static Object with(Object argument, UnaryOperator<Object> call) {
             return new Object[] {argument, call.apply(argument)};
+        }
+
+        /** No interface has this method in all versions of Hibernate. */
+        private static Object transform(SelectionQuery<?> query, TupleTransformer<?> transformer) {
+            try {
+                return ((SelectionQuery<?>) query.getClass()
+                                .getMethod("setTupleTransformer", TupleTransformer.class)
+                                .invoke(query, transformer))
+                        .list();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         private static SelectionQuery<Object[]> nativeQuery(Session session) {
@@ -209,7 +229,8 @@ class MutableStateTest {
 
     @Test
     void theNextRequestDoesNotSaveAnEditThatWasRolledBack() {
-        Function<Session, Document> query = session -> (Document) query(session, "from Document").getSingleResult();
+        Function<Session, Document> query =
+                session -> (Document) query(session, "from Document").getSingleResult();
         String before = readAndEdit(uncached, Read.COLUMNS.call);
         readAndEdit(node, Read.QUERY.call);
         node.inSession(session -> {

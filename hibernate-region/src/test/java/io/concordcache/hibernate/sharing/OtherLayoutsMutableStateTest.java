@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 class OtherLayoutsMutableStateTest extends MutableStateTest {
     @Override
     Map<String, ?> settings() {
-        return Map.of("hibernate.cache.use_structured_entries", "true", "hibernate.cache.query_cache_layout", "SHALLOW");
+        return Map.of(
+                "hibernate.cache.use_structured_entries", "true", "hibernate.cache.query_cache_layout", "SHALLOW");
     }
 }

@@ -1,0 +1,73 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.LockClient;
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A further soft lock, for changes that the database commits outside an ordinary commit. It never fails the application: if the store is unavailable, the
+ * roles are cleared when it returns.
+ *
+ * @param mayWait false if the store has just failed this transaction
+ */
+record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
+    private static final Logger LOG = Log.of(RepairLock.class);
+
+    /** A transaction may need this lock for many statements, each time with all of its keys. */
+    private static final int MAX_KEYS = 10_000;
+
+    /** Returns what releases the lock. */
+    Runnable acquire() {
+        LockId id = tryAcquire();
+        return id == null
+                ? this::clearLater
+                : () -> store.locks()
+                        .unlock(new LockClient.Unlock(id, List.of(), Map.of(), changes.marks(), changes.roles()));
+    }
+
+    void invalidate() {
+        acquire().run();
+    }
+
+    /** Takes a new lock, because the transaction's own may have expired while it waited for the database. */
+    void holdUntilExpiry() {
+        long blockedMillis = 2 * store.locks().timeoutMillis();
+        LOG.warn(
+                "The database has not confirmed the end of a transaction, and may still commit it. What it changed in {} is read from the database for {} ms."
+                        + " If it may commit even later, evict these regions afterwards (see docs/guarantees.md)",
+                changes.regions().stream().map(RegionHandle::getName).toList(),
+                blockedMillis);
+        if (tryAcquire() == null) {
+            clearLater();
+            var unused = store.runLater(this::clearLater, Duration.ofMillis(blockedMillis));
+        }
+    }
+
+    private void clearLater() {
+        store.clearLater(changes.roles());
+    }
+
+    private @Nullable LockId tryAcquire() {
+        if (!mayWait || store.store().outage() != null) {
+            return null;
+        }
+        LockId id = store.newLockId();
+        try {
+            (changes.keys().size() > MAX_KEYS ? changes.byRole() : changes)
+                    .acquire(store, id, store.locks().timeoutMillis(), role -> {});
+            return id;
+        } catch (StoreException | CacheException e) {
+            store.locks().abandon(id);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.concordcache.hibernate.isolation;
+
+import io.concordcache.hibernate.Deployment;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@Tag("one-version")
+class ClientFailedCommitTest extends FailedCommitTest {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}

@@ -1,0 +1,30 @@
+package io.concordcache.hibernate.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.hibernate.dialect.MariaDBDialect;
+import org.hibernate.dialect.PostgreSQLDialect;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SqlEffectTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            update t set a = 1                    | NONE       | NONE
+            /* drop; */ (SELECT 'a; commit');     | NONE       | NONE
+            rollback to savepoint a               | NONE       | NONE
+            create temporary table t (a int)      | NONE       | NONE
+            call next value for ids               | NONE       | NONE
+            {call archive(?)}                     | MAY_COMMIT | NONE
+            lock tables t write                   | MAY_COMMIT | NONE
+            set autocommit = 1                    | MAY_COMMIT | NONE
+            end                                   | MAY_COMMIT | MAY_COMMIT
+            /* a */ /* b */ TRUNCATE t            | COMMITS    | NONE
+            delete from t; alter table t drop a   | COMMITS    | NONE
+            insert into t values ('it''s');commit | COMMITS    | COMMITS
+            """)
+    void theStrongestStatementCounts(String sql, SqlEffect onMariaDb, SqlEffect onPostgresql) {
+        assertThat(SqlEffect.of(sql, new MariaDBDialect())).isEqualTo(onMariaDb);
+        assertThat(SqlEffect.of(sql, new PostgreSQLDialect())).isEqualTo(onPostgresql);
+    }
+}
