@@ -71,6 +71,10 @@ public final class Callers {
                                 && frame.getClassName().startsWith("org.hibernate.")));
     }
 
+    public static boolean isEvictionOfAllQueries() {
+        return isInCall(frame -> Coupling.EVICT_QUERY_REGIONS.hasName(frame.getMethodName()));
+    }
+
     /** Tests Hibernate's innermost consecutive frames. */
     private static boolean isInCall(Predicate<StackWalker.StackFrame> test) {
         return StackWalker.getInstance()

@@ -67,6 +67,7 @@ enum Coupling {
     QUERY_PARAMETERS(Need.QUERY_CACHE, "query.internal.QueryParameterBindingsImpl$ParameterBindingsMementoImpl#values"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
     RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
+    EVICT_QUERY_REGIONS(Need.QUERY_CACHE, "Cache#evictQueryRegions/0"),
     RESULT_SELECTIONS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#sqlSelections"),
     RESULT_PUTS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#queryCachePutManager"),
     COLUMN_NAMES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#columnNames"),

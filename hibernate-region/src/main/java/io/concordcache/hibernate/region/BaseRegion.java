@@ -341,7 +341,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
 
     /** Clears the region on all nodes. Loads by transactions that are already running are rejected. */
     @Override
-    public final void clear() {
+    public void clear() {
         store().execute(this, Command.Clear::new);
         recordClear(Bytes.EMPTY, ClearCause.EVICTION);
         afterClear();

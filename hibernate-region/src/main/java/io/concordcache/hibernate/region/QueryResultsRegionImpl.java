@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.QueryCacheInternals;
 import io.concordcache.hibernate.compat.SessionInternals;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import org.hibernate.cache.spi.CacheImplementor;
 import org.hibernate.cache.spi.QueryResultsRegion;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -149,6 +151,19 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             } else {
                 query.setOnSuccess(store); // Hibernate also offers the first rows of a query that fails
             }
+        }
+    }
+
+    /** To evict all query regions, Hibernate clears those that this node has used. New timestamps outdate the results in the others. */
+    @Override
+    public void clear() {
+        super.clear();
+        CacheImplementor cache = context().sessionFactory().getCache();
+        if (Callers.isEvictionOfAllQueries()
+                && equals(cache.getDefaultQueryResultsCache().getRegion())
+                && cache.getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps) {
+            timestamps.clear();
+            timestamps.createSpaces();
         }
     }
 

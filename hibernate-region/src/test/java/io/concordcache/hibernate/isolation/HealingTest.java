@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.Databases;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.PersistenceException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
@@ -232,5 +234,21 @@ class HealingTest extends BankFixture {
             node.inTransaction(session -> session.find(Visit.class, 1L));
             assertThat(node.getCache().contains(Visit.class, 1L)).isTrue();
         }
+    }
+
+    @Test
+    void evictingAllRegionsReachesAQueryRegionThatTheNodeHasNotUsed() {
+        open(Map.of());
+        Function<Session, String> query = session -> session.createSelectionQuery("select text from Note", String.class)
+                .setCacheable(true)
+                .setCacheRegion("notes")
+                .getSingleResult();
+        await().pollDelay(Duration.ZERO).until(() -> selects(query::apply) == 0);
+        sql(OUTSIDE_CHANGE);
+
+        other.getCache().evictAllRegions();
+
+        assertThat(other.<String>fromTransaction(query::apply)).isEqualTo("new");
+        assertThat(Databases.selects(other, () -> other.inTransaction(query::apply))).isZero();
     }
 }
