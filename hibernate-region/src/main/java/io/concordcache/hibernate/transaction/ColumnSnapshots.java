@@ -4,6 +4,7 @@ import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 
@@ -24,12 +25,20 @@ public final class ColumnSnapshots {
             return;
         }
         try {
-            ValueTemplate template = ValueTemplate.of(marshaller, value);
-            Object copy = template == null ? null : template.instance();
-            snapshots.put(value, copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value)));
+            snapshots.put(value, copyOf(value, marshaller));
         } catch (MarshalException e) {
             hasFailed = true;
         }
+    }
+
+    @SuppressWarnings("JavaUtilDate") // a type that JPA allows
+    private static Object copyOf(Object value, Marshaller marshaller) {
+        if (value instanceof Date date) {
+            return date.clone();
+        }
+        ValueTemplate template = ValueTemplate.of(marshaller, value);
+        Object copy = template == null ? null : template.instance();
+        return copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value));
     }
 
     /** Replaces the values in a result that Hibernate has built for the cache. */

@@ -30,7 +30,7 @@ import org.hibernate.type.SqlTypes;
 
 /** Entities with a mutable object in each place where a mapping allows one. */
 final class MutableEntities {
-    static final Class<?>[] ALL = {Document.class, Seat.class, Day.class, Memo.class};
+    static final Class<?>[] ALL = {Document.class, Seat.class, Day.class, Gate.class, Memo.class};
 
     private MutableEntities() {}
 
@@ -185,8 +185,27 @@ final class MutableEntities {
         @Version
         Timestamp version;
 
-        /** Only deserialization can copy it. */
         Calendar dawn = new Calendar.Builder().setInstant(date()).build();
+    }
+
+    /** Only deserialization can copy it. */
+    @Immutable
+    static class Counter implements Serializable {
+        private static final long serialVersionUID = 1;
+
+        int count;
+
+        private Object readResolve() {
+            return this;
+        }
+    }
+
+    @Entity(name = "Gate")
+    static class Gate {
+        @Id
+        long id;
+
+        Counter visitors = new Counter();
     }
 
     /** A commit caches it. */

@@ -22,6 +22,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Date;
 import java.util.EnumSet;
+import java.util.GregorianCalendar;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,8 @@ public final class TemplateCompiler {
     private static UnaryOperator<Object> cloner(Object object) {
         if (object instanceof Date) {
             return date -> ((Date) date).clone();
+        } else if (object instanceof GregorianCalendar) {
+            return calendar -> ((GregorianCalendar) calendar).clone();
         } else if (object instanceof EnumSet) {
             return set -> ((EnumSet<?>) set).clone();
         } else if (object instanceof BitSet) {
