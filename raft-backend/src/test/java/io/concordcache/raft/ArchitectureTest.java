@@ -210,7 +210,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule CONFIG_USES_THE_STORE_SPI_AND_WHAT_IT_SETS =
-            uses("config", "store", "core", "marshal", "settings", "tls", "access");
+            uses("config", "text", "store", "core", "marshal", "settings", "tls", "access");
 
     @ArchTest
     static final ArchRule NODE_KNOWS_NEITHER_MEMBERS_NOR_CLIENTS = uses("node", "store", "settings", "management");
@@ -295,10 +295,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule WHAT_THE_ANNOTATIONS_SHARE_NEEDS_NO_LIBRARY = classes()
             .that()
-            .resideInAPackage(R + "marshal.inspect")
+            .resideInAnyPackage(R + "marshal.inspect", R + "text")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(R + "marshal.inspect", "java..", "javax..", "org.jspecify..");
+            .resideInAnyPackage(R + "marshal.inspect", R + "text", "java..", "javax..", "org.jspecify..");
 
     /** No package depends on one that is listed after it. */
     private static ArchRule layered(String... bottomFirst) {

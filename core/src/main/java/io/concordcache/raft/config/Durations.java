@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.text.Switches;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -74,7 +75,7 @@ public final class Durations {
     }
 
     /** Formats a duration in the largest unit that divides it. */
-    static String print(Duration duration) {
+    public static String print(Duration duration) {
         for (String unit : UNITS_DOWN) {
             Duration one = Objects.requireNonNull(UNITS.get(unit)).getDuration();
             long count = duration.dividedBy(one);
@@ -92,7 +93,7 @@ public final class Durations {
      */
     public static @Nullable Duration parseReadTimeout(String setting, String text) {
         String word = text.strip();
-        if (word.equalsIgnoreCase("off") || word.equals("false")) {
+        if (Switches.isOff(word)) {
             return null;
         }
         if (word.equalsIgnoreCase("auto")) {

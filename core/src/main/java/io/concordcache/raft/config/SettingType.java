@@ -2,6 +2,7 @@ package io.concordcache.raft.config;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.text.Switches;
 import io.concordcache.raft.tls.TextFile;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -72,8 +73,7 @@ record SettingType<T>(
             if (!plain.equals(text)) {
                 return parse(plain.strip());
             }
-            // YAML 1.1, which Spring reads, turns off into false.
-            if ("off".equals(word) && text.equalsIgnoreCase("false")) {
+            if ("off".equals(word) && Switches.isOff(text)) {
                 return wordValue;
             }
             throw e;
@@ -153,20 +153,12 @@ record SettingType<T>(
     }
 
     static SettingType<Boolean> bool() {
-        return of("switch", "true or false", "true or false", SettingType::parseSwitch, String::valueOf);
+        return of("switch", "true or false", "true or false", Switches::parse, String::valueOf);
     }
 
     /** A switch that is printed as on or off. */
     static SettingType<Boolean> onOff() {
-        return of("word", "on or off", "on or off", SettingType::parseSwitch, on -> on ? "on" : "off");
-    }
-
-    private static boolean parseSwitch(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "on", "yes" -> true;
-            case "false", "off", "no" -> false;
-            default -> throw new IllegalArgumentException("is not an allowed value");
-        };
+        return of("word", "on or off", "on or off", Switches::parse, on -> on ? "on" : "off");
     }
 
     /** One of these words, as text. */

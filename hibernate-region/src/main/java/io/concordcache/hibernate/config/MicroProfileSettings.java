@@ -2,9 +2,9 @@ package io.concordcache.hibernate.config;
 
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.MicroProfileConfig;
+import io.concordcache.raft.text.Switches;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -30,8 +30,8 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
      */
     public static MicroProfileSettings of(Map<String, Object> properties) {
         List<String> known = new ArrayList<>(List.of(ENABLED, EXCLUDED_UNITS));
-        known.addAll(RegionSettings.GLOBAL);
-        known.addAll(RegionSettings.PER_REGION);
+        known.addAll(SettingNames.GLOBAL);
+        known.addAll(SettingNames.PER_REGION);
         Map<String, String> values = new TreeMap<>();
         try {
             MicroProfileConfig.rejectUnreadFile(applicationClassLoader(), PREFIX, ENABLED::equals);
@@ -52,11 +52,11 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
     }
 
     private static boolean parseEnabled(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new CacheException(PREFIX + ENABLED + " is '" + text + "'; expected true or false");
-        };
+        Boolean isEnabled = Switches.tryParse(text);
+        if (isEnabled == null) {
+            throw new CacheException(PREFIX + ENABLED + " is '" + text + "'; expected true or false");
+        }
+        return isEnabled;
     }
 
     /** Returns the class loader that identifies the current thread's application. */

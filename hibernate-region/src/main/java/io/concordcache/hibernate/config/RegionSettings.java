@@ -1,5 +1,35 @@
 package io.concordcache.hibernate.config;
 
+import static io.concordcache.hibernate.config.SettingNames.ALLOW;
+import static io.concordcache.hibernate.config.SettingNames.AWAIT_UNLOCK;
+import static io.concordcache.hibernate.config.SettingNames.DATABASE;
+import static io.concordcache.hibernate.config.SettingNames.FILTER;
+import static io.concordcache.hibernate.config.SettingNames.GLOBAL;
+import static io.concordcache.hibernate.config.SettingNames.HIDDEN_TRIGGERS;
+import static io.concordcache.hibernate.config.SettingNames.INVALIDATE_ONLY;
+import static io.concordcache.hibernate.config.SettingNames.ISOLATION;
+import static io.concordcache.hibernate.config.SettingNames.LOCK_TIMEOUT;
+import static io.concordcache.hibernate.config.SettingNames.MAX_ENTRIES;
+import static io.concordcache.hibernate.config.SettingNames.MAX_STALENESS;
+import static io.concordcache.hibernate.config.SettingNames.MISSING_REGION;
+import static io.concordcache.hibernate.config.SettingNames.NAMESPACE;
+import static io.concordcache.hibernate.config.SettingNames.NEAR_CACHE;
+import static io.concordcache.hibernate.config.SettingNames.ON_UNAVAILABLE;
+import static io.concordcache.hibernate.config.SettingNames.ON_WRONG_HIT;
+import static io.concordcache.hibernate.config.SettingNames.OUTBOX_POLL;
+import static io.concordcache.hibernate.config.SettingNames.PER_REGION;
+import static io.concordcache.hibernate.config.SettingNames.QUERY_EXCLUDED_TABLES;
+import static io.concordcache.hibernate.config.SettingNames.READ_TIMEOUT;
+import static io.concordcache.hibernate.config.SettingNames.REPLICA_LAG;
+import static io.concordcache.hibernate.config.SettingNames.ROW_LEVEL_SECURITY;
+import static io.concordcache.hibernate.config.SettingNames.SQL_CHANGES;
+import static io.concordcache.hibernate.config.SettingNames.SQL_CHANGES_TABLES;
+import static io.concordcache.hibernate.config.SettingNames.STORE;
+import static io.concordcache.hibernate.config.SettingNames.TIME_TO_LIVE;
+import static io.concordcache.hibernate.config.SettingNames.TRANSACTIONAL;
+import static io.concordcache.hibernate.config.SettingNames.URI_KEY;
+import static io.concordcache.hibernate.config.SettingNames.VERIFY;
+
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.CacheResolver.Source;
@@ -13,6 +43,7 @@ import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
+import io.concordcache.raft.text.Switches;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,60 +146,7 @@ public record RegionSettings(
 
     public static final String PREFIX = "hibernate.cache.concord.";
 
-    private static final String URI_KEY = "uri";
-    private static final String STORE = "store";
-    private static final String MISSING_REGION = "missing-region";
-    private static final String ON_UNAVAILABLE = "on-unavailable";
-    private static final String LOCK_TIMEOUT = "lock-timeout";
-    private static final String AWAIT_UNLOCK = "await-unlock";
-    private static final String READ_TIMEOUT = "read-timeout";
-    private static final String OUTBOX_POLL = "outbox-poll";
-    private static final String SQL_CHANGES = "sql-changes";
     public static final String SQL_CHANGES_NAME = PREFIX + SQL_CHANGES;
-    private static final String SQL_CHANGES_TABLES = "sql-changes-tables";
-    private static final String MAX_STALENESS = "max-staleness";
-    private static final String VERIFY = "verify";
-    private static final String ON_WRONG_HIT = "on-wrong-hit";
-    private static final String NAMESPACE = "namespace";
-    private static final String DATABASE = "database";
-    private static final String ISOLATION = "isolation";
-    private static final String REPLICA_LAG = "replica-lag";
-    private static final String ROW_LEVEL_SECURITY = "row-level-security";
-    private static final String HIDDEN_TRIGGERS = "hidden-triggers";
-    private static final String QUERY_EXCLUDED_TABLES = "query-excluded-tables";
-    private static final String INVALIDATE_ONLY = "invalidate-only";
-    private static final String TRANSACTIONAL = "transactional";
-    private static final String FILTER = "serialization-filter";
-    private static final String ALLOW = "serialization-allow";
-    private static final String TIME_TO_LIVE = "time-to-live";
-    private static final String MAX_ENTRIES = "max-entries";
-    private static final String NEAR_CACHE = "near-cache-max-entries";
-    static final List<String> GLOBAL = List.of(
-            URI_KEY,
-            STORE,
-            MISSING_REGION,
-            ON_UNAVAILABLE,
-            LOCK_TIMEOUT,
-            AWAIT_UNLOCK,
-            READ_TIMEOUT,
-            OUTBOX_POLL,
-            SQL_CHANGES,
-            SQL_CHANGES_TABLES,
-            MAX_STALENESS,
-            VERIFY,
-            ON_WRONG_HIT,
-            NAMESPACE,
-            DATABASE,
-            ISOLATION,
-            REPLICA_LAG,
-            ROW_LEVEL_SECURITY,
-            HIDDEN_TRIGGERS,
-            QUERY_EXCLUDED_TABLES,
-            INVALIDATE_ONLY,
-            TRANSACTIONAL,
-            FILTER,
-            ALLOW);
-    static final List<String> PER_REGION = List.of(TIME_TO_LIVE, MAX_ENTRIES, NEAR_CACHE);
 
     private static final long DEFAULT_ENTRIES = 10_000;
     private static final Duration SHORTEST_LOCK = Duration.ofSeconds(1);
@@ -208,7 +186,7 @@ public record RegionSettings(
                 parseEnum(ours, MISSING_REGION, MissingRegion.CREATE),
                 parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
-                parse(ours, AWAIT_UNLOCK, true, RegionSettings::parseBoolean, "true or false"),
+                parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseSqlChanges(ours),
@@ -233,7 +211,7 @@ public record RegionSettings(
                         List.of(),
                         text -> list(text).stream().map(SqlNames::normalize).toList(),
                         "table names, separated by commas"),
-                parse(ours, INVALIDATE_ONLY, false, RegionSettings::parseBoolean, "true or false"),
+                parse(ours, INVALIDATE_ONLY, false, Switches::parse, "true or false"),
                 parseEnum(ours, TRANSACTIONAL, Transactional.READ_WRITE),
                 ours.get(FILTER) == null ? null : parseEnum(ours, FILTER, FilterMode.DEFAULT),
                 parse(
@@ -348,14 +326,6 @@ public record RegionSettings(
 
     private static Duration duration(String text) {
         return Durations.parse(text.strip());
-    }
-
-    private static boolean parseBoolean(String text) {
-        return switch (text.strip()) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new IllegalArgumentException();
-        };
     }
 
     static List<String> list(String text) {

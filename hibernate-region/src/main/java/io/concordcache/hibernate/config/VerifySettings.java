@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.config;
 
+import io.concordcache.raft.text.Switches;
+
 /**
  * The comparison of hits with the database.
  *
@@ -16,7 +18,7 @@ public record VerifySettings(double share, Reaction onWrongHit) {
     /** Requires the percent sign, because 1 could mean one hit in a hundred or all. */
     static double parseShare(String text) {
         String share = text.strip();
-        if (share.equalsIgnoreCase("off") || share.equals("false")) { // YAML reads off as false
+        if (Switches.isOff(share)) {
             return 0;
         }
         if (!share.matches("(100(\\.0+)?|\\d?\\d(\\.\\d+)?) ?%")) {

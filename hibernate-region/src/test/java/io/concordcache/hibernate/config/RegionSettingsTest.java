@@ -93,4 +93,13 @@ class RegionSettingsTest {
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("CacheStore");
     }
+
+    @ParameterizedTest
+    @CsvSource({"True, False", "on, OFF", "' yes', 'no '"})
+    void switchesHaveTheSyntaxOfTheStoresSettings(String on, String off) {
+        assertThat(of("invalidate-only", on).invalidateOnly()).isTrue();
+        assertThat(of("await-unlock", off).awaitUnlock()).isFalse();
+        assertThat(of("verify", off).verify().isEnabled()).isFalse();
+        assertThat(of("read-timeout", off).readTimeout()).isNull();
+    }
 }
