@@ -70,6 +70,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Properties properties;
     private final Map<java.time.Duration, ReadDeadline> readDeadlines = new ConcurrentHashMap<>();
     private final ConcordSettings settings;
+    private final HibernateJCacheDetector hibernateJCache = new HibernateJCacheDetector();
     private final Set<String> homeOnly = ConcurrentHashMap.newKeySet();
     private final PendingStore pendingStore;
     private final ExecutorService executor;
@@ -434,6 +435,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     @SuppressWarnings({"unchecked", "NullAway"}) // the caller chooses the types; the interface specifies null
     public <K, V> Cache<K, V> getCache(String cacheName) {
         checkOpen();
+        hibernateJCache.onLookup();
         return (Cache<K, V>) openOrCreateDeclared(cacheName, Object.class, Object.class);
     }
 

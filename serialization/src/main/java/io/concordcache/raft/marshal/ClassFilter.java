@@ -193,7 +193,8 @@ public final class ClassFilter {
                 throw refused(element);
             }
             addOwner(element);
-            if (!WARNED.get(element).getAndSet(true)) {
+            if (!MarshalInternals.isOfHibernateCache(element)
+                    && !WARNED.get(element).getAndSet(true)) {
                 LOG.warn(
                         "A cluster or a client would refuse what this node accepts: {}. For a single node with the"
                                 + " default filter to refuse it too, as in tests, set concord.serialization.single-node=reject",
@@ -261,11 +262,13 @@ public final class ClassFilter {
                 .map(type -> MarshalException.printable(type.getName()))
                 .toList();
         boolean one = names.size() == 1;
+        String remedy = types.stream().anyMatch(MarshalInternals::isOfHibernateCache)
+                ? MarshalInternals.HIBERNATE_JCACHE_ADVICE
+                : "if " + (one ? "it is" : "they are") + " plain data, add " + (one ? "it" : "them")
+                        + " to the setting " + SETTING + " (for example " + SETTING + "=" + String.join(",", names)
+                        + ")";
         return MarshalException.refusal((one ? "class " : "classes ") + String.join(", ", names)
-                + (one ? " is" : " are") + " not allowed in cache keys and values; if "
-                + (one ? "it is" : "they are") + " plain data, add " + (one ? "it" : "them") + " to the setting "
-                + SETTING
-                + " (for example " + SETTING + "=" + String.join(",", names) + ")");
+                + (one ? " is" : " are") + " not allowed in cache keys and values; " + remedy);
     }
 
     private Verdict verdictFor(Class<?> type) {

@@ -26,7 +26,10 @@ final class KeyEqualityCheck {
     private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {
-            return new AtomicBoolean(type.isArray() || type.isEnum() || JdkClassAllowList.isJdk(type));
+            return new AtomicBoolean(type.isArray()
+                    || type.isEnum()
+                    || JdkClassAllowList.isJdk(type)
+                    || MarshalInternals.isOfHibernateCache(type));
         }
     };
 
