@@ -42,9 +42,18 @@ public final class ConcordIntegrator implements Integrator {
     public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor sessionFactory) {
         ServiceRegistryImplementor services = sessionFactory.getServiceRegistry();
         ConcordRegionFactory regions = ConcordRegionFactory.of(sessionFactory);
+        Map<String, Object> settings =
+                services.requireService(ConfigurationService.class).getSettings();
+        if (!sessionFactory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
+            reportDisabled(settings);
+        }
         if (regions == null) {
             reportIfInactive(services, sessionFactory.getSessionFactoryOptions());
             return;
+        }
+        if (!RegionFactorySelector.namesStore(settings)) {
+            RegionFactorySelector.applications(services)
+                    .forEach(application -> application.checkDefaultStore(settings));
         }
         regions.integrate(metadata, sessionFactory);
         sessionFactory.addObserver(new SessionFactoryObserver() {
@@ -71,6 +80,23 @@ public final class ConcordIntegrator implements Integrator {
             DeleteListenerAdapter.register(
                     events.getEventListenerGroup(EventType.POST_DELETE), new NaturalIdDeleteListener());
         }
+    }
+
+    /** Not a warning, because a profile for tests often disables the cache and inherits its settings. */
+    private static void reportDisabled(Map<String, Object> settings) {
+        // The starter derives replica-lag from a setting of Spring's caches.
+        boolean hasSettings = settings.keySet().stream()
+                .anyMatch(key -> key.startsWith(RegionSettings.PREFIX) && !key.endsWith(".replica-lag"));
+        if (!hasSettings && !RegionFactorySelector.namesConcord(settings)) {
+            return;
+        }
+        Object enabled = settings.get(RegionFactorySelector.SECOND_LEVEL_CACHE);
+        LOG.info(
+                "Concord is configured, but caches no entities or collections, because {}",
+                enabled == null || Boolean.parseBoolean(enabled.toString())
+                        ? "it is not selected. Set hibernate.cache.region.factory_class=concord to enable it"
+                        : RegionFactorySelector.SECOND_LEVEL_CACHE + "=" + enabled
+                                + ". Set it to true to enable the cache");
     }
 
     /** An application server may replace the configured region factory with its own. */

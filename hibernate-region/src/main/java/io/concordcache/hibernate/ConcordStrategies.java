@@ -8,16 +8,15 @@ import org.hibernate.cache.spi.RegionFactory;
 
 /** Registers {@code concord} as the short name of {@link ConcordRegionFactory}. Loaded by {@code ServiceLoader}. */
 public final class ConcordStrategies implements StrategyRegistrationProvider {
+    static final List<String> NAMES =
+            List.of("concord", ConcordRegionFactory.class.getSimpleName(), ConcordRegionFactory.class.getName());
+
     /** Called by {@code ServiceLoader}. */
     public ConcordStrategies() {}
 
     @Override
     public Iterable<StrategyRegistration<?>> getStrategyRegistrations() {
         return List.of(new SimpleStrategyRegistrationImpl<>(
-                RegionFactory.class,
-                ConcordRegionFactory.class,
-                "concord",
-                ConcordRegionFactory.class.getSimpleName(),
-                ConcordRegionFactory.class.getName()));
+                RegionFactory.class, ConcordRegionFactory.class, NAMES.toArray(String[]::new)));
     }
 }

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.BootInternals;
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
-    private static final String SECOND_LEVEL_CACHE = "hibernate.cache.use_second_level_cache";
+    static final String SECOND_LEVEL_CACHE = "hibernate.cache.use_second_level_cache";
     private static final String NO_CACHE = BootInternals.NO_CACHE;
     private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
     private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
@@ -59,15 +60,11 @@ public final class RegionFactorySelector implements ServiceContributor {
         ServiceRegistry services = builder.getBootstrapServiceRegistry();
         StrategySelector strategies = services.requireService(StrategySelector.class);
         // Another builder on the same bootstrap registry may have unregistered the names.
-        new ConcordStrategies()
-                .getStrategyRegistrations()
-                .forEach(each -> each.getSelectorNames()
-                        .forEach(name -> strategies.registerStrategyImplementor(
-                                RegionFactory.class, name, ConcordRegionFactory.class)));
+        ConcordStrategies.NAMES.forEach(
+                name -> strategies.registerStrategyImplementor(RegionFactory.class, name, ConcordRegionFactory.class));
+        applications(services).forEach(application -> application.addDefaults(settings));
         if (lacksStore(settings, services)) {
-            services.requireService(ClassLoaderService.class)
-                    .loadJavaServices(ApplicationProperties.class)
-                    .forEach(application -> application.addTo(settings));
+            applications(services).forEach(application -> application.addTo(settings));
         }
         Object factory = settings.get(FACTORY);
         if (factory == null) {
@@ -93,7 +90,14 @@ public final class RegionFactorySelector implements ServiceContributor {
         }
         if (factory != null && (!disablesCache(settings) || requestsCache(settings))) {
             offerToReplaceJCache(factory, settings, services);
+            if (namesConcord(settings)) {
+                applications(services).forEach(application -> application.complete(settings));
+            }
         }
+    }
+
+    static Collection<ApplicationProperties> applications(ServiceRegistry services) {
+        return services.requireService(ClassLoaderService.class).loadJavaServices(ApplicationProperties.class);
     }
 
     private static void offerToReplaceJCache(Object factory, Map<String, Object> settings, ServiceRegistry services) {
@@ -102,7 +106,7 @@ public final class RegionFactorySelector implements ServiceContributor {
             return;
         }
         ClassLoaderService classes = services.requireService(ClassLoaderService.class);
-        for (ApplicationProperties application : classes.loadJavaServices(ApplicationProperties.class)) {
+        for (ApplicationProperties application : applications(services)) {
             application.replaceJCache(
                     settings,
                     new ApplicationProperties.JCacheFactory(
@@ -127,11 +131,14 @@ public final class RegionFactorySelector implements ServiceContributor {
 
     /** Returns whether the session factory names no store, has no other cache, and has not disabled caching. */
     private static boolean lacksStore(Map<String, Object> settings, ServiceRegistry services) {
-        if (namesStore(settings) || disablesCache(settings)) {
+        if (namesStore(settings)) {
             return false;
         }
         if (settings.get(FACTORY) != null) {
-            return namesConcord(settings);
+            return namesConcord(settings) && (!disablesCache(settings) || requestsCache(settings));
+        }
+        if (disablesCache(settings)) {
+            return false;
         }
         String selected = select(settings, services);
         return selected == null || selected.equals(NO_CACHE);
@@ -141,14 +148,14 @@ public final class RegionFactorySelector implements ServiceContributor {
         return "false".equalsIgnoreCase(String.valueOf(settings.get(SECOND_LEVEL_CACHE)));
     }
 
-    private static boolean namesConcord(Map<String, Object> settings) {
+    static boolean namesConcord(Map<String, Object> settings) {
         Object named = settings.get(FACTORY);
-        return named != null
-                && List.of("concord", ConcordRegionFactory.class.getName(), ConcordRegionFactory.class)
-                        .contains(named);
+        return named instanceof ConcordRegionFactory
+                || ConcordRegionFactory.class.equals(named)
+                || ConcordStrategies.NAMES.contains(String.valueOf(named));
     }
 
-    private static boolean namesStore(Map<String, Object> settings) {
+    static boolean namesStore(Map<String, Object> settings) {
         return settings.get(RegionSettings.PREFIX + "uri") != null
                 || settings.get(RegionSettings.PREFIX + "store") != null;
     }

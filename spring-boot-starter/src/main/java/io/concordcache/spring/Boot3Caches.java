@@ -1,5 +1,6 @@
 package io.concordcache.spring;
 
+import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.CacheSetup;
 import java.util.Properties;
 import javax.cache.CacheManager;
@@ -9,6 +10,7 @@ import org.springframework.boot.autoconfigure.cache.JCacheManagerCustomizer;
 import org.springframework.boot.autoconfigure.cache.JCachePropertiesCustomizer;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -42,5 +44,11 @@ class Boot3Caches {
     @Bean
     CacheManagerCustomizer<JCacheCacheManager> concordCachesAtFirstUse(CacheSetup setup) {
         return setup::registerBootManager;
+    }
+
+    @Bean
+    CacheManagerCustomizer<JCacheCacheManager> concordReplacedProviderCheck(
+            ApplicationContext context, ConcordSettings settings) {
+        return manager -> new ReplacedProviderCheck(context, settings).run();
     }
 }

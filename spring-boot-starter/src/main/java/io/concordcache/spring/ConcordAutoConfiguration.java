@@ -9,10 +9,10 @@ import javax.cache.configuration.Configuration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -30,7 +30,7 @@ import org.springframework.core.env.Environment;
             "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
-@ConditionalOnBooleanProperty(name = "concord.enabled", matchIfMissing = true)
+@Conditional(StarterSwitches.OnEnabled.class)
 @ConditionalOnProperty(
         name = "spring.cache.jcache.provider",
         havingValue = "io.concordcache.jcache.ConcordCachingProvider",

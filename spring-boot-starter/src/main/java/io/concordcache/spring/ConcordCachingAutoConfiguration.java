@@ -11,10 +11,10 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cache.Cache;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
  * manager, including one that the application creates itself. Caches of other providers are not affected.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
-@ConditionalOnBooleanProperty(name = "concord.enabled", matchIfMissing = true)
+@Conditional(StarterSwitches.OnEnabled.class)
 public class ConcordCachingAutoConfiguration {
     /** For Spring. */
     public ConcordCachingAutoConfiguration() {}

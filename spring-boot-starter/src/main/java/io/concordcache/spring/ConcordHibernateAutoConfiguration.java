@@ -22,7 +22,7 @@ import org.springframework.core.env.Environment;
  * Puts Hibernate's second-level cache on the application's store if {@code concord.hibernate.enabled=true}. The
  * application's {@code spring.jpa.properties.hibernate.cache.*} take precedence. Without that property Hibernate keeps
  * the cache that it would have without the starter; the resource {@code META-INF/concord/hibernate-opt-in} signals this
- * to the Hibernate module.
+ * to the Hibernate module. If that cache is Concord and names no store, it uses the application's, provided that this is shared.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
@@ -42,10 +42,14 @@ public class ConcordHibernateAutoConfiguration {
             ObjectProvider<ConcordCacheManager> managers,
             ObjectProvider<ConcordSettings> settings) {
         Environment environment = context.getEnvironment();
-        boolean isWanted = environment.getProperty("concord.hibernate.enabled", Boolean.class, false);
+        boolean isWanted = StarterSwitches.enablesHibernate(environment);
         ReplicaSettings replicas = ReplicaSettings.of(environment);
         return properties -> {
             HibernateContexts.identify(context, properties);
+            if (StarterSwitches.disablingHibernate(environment) == null) {
+                HibernateStoreProperties.addSettings(
+                        properties, context.getEnvironment()); // before those derived below
+            }
             HibernateStoreProperties.addReplicaLag(properties, replicas);
             ConcordCacheManager manager = isWanted ? managers.getIfAvailable() : null;
             if (manager == null || HibernateStoreProperties.namesStore(properties)) {

@@ -6,11 +6,11 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.log.Log;
 import java.util.Objects;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Fallback;
 
 /**
@@ -25,8 +25,7 @@ import org.springframework.context.annotation.Fallback;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         },
         before = ConcordHibernateAutoConfiguration.class)
-@ConditionalOnBooleanProperty(name = "concord.enabled", matchIfMissing = true)
-@ConditionalOnBooleanProperty(name = "concord.hibernate.enabled")
+@Conditional({StarterSwitches.OnEnabled.class, StarterSwitches.OnHibernateEnabled.class})
 @ConditionalOnProperty(
         name = "spring.cache.jcache.provider",
         havingValue = "io.concordcache.jcache.ConcordCachingProvider",

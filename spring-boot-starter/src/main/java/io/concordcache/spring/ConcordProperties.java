@@ -1,9 +1,12 @@
 package io.concordcache.spring;
 
+import io.concordcache.hibernate.config.SettingNames;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.text.Switches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -14,9 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,6 +61,18 @@ final class ConcordProperties {
             "replica-lag",
             "session.namespace");
 
+    private static final ConfigurationPropertyName HIBERNATE = ROOT.append("hibernate");
+
+    /** The keys under {@code concord.hibernate.} that name no region. A store is an object, so no property can give it. */
+    private static final List<String> HIBERNATE_KEYS = Stream.concat(
+                    SettingNames.GLOBAL.stream(), SettingNames.PER_REGION.stream())
+            .filter(key -> !key.equals("store"))
+            .toList();
+
+    private static final List<String> FRAMEWORK_KEYS = Stream.concat(
+                    STARTER_KEYS.stream(), HIBERNATE_KEYS.stream().map("hibernate."::concat))
+            .toList();
+
     private static final Map<ConfigurationPropertyName, KnownSetting> NODE_SETTINGS =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));
 
@@ -90,11 +107,69 @@ final class ConcordProperties {
             }
         }
         customizer.accept(found);
+        for (String name : new TreeSet<>(found.stringPropertyNames())) {
+            if (name.startsWith(PREFIX)) {
+                SettingsLoader.checkKey(name.substring(PREFIX.length()), FRAMEWORK_KEYS);
+            }
+        }
         return new SettingsLoader(Map.of(), Map.of())
                 .load(file(), loader, found)
                 .withNewlyEffective(newlyEffective)
                 .withApplication(
                         binder.bind("spring.application.name", String.class).orElse(""));
+    }
+
+    /** Returns the second-level cache's settings by their keys under {@code concord.hibernate.}. The region factory validates them. */
+    Map<String, String> hibernateSettings() {
+        Map<String, String> settings = new TreeMap<>();
+        for (String key : HIBERNATE_KEYS) {
+            ConfigurationPropertyName name = HIBERNATE.append(key);
+            properties(name).findFirst().map(first -> text(name, first)).ifPresent(text -> settings.put(key, text));
+        }
+        for (ConfigurationPropertySource source : sources) {
+            regionSettings(source)
+                    .forEach((key, value) ->
+                            settings.putIfAbsent(key, environment.resolvePlaceholders(value.toString())));
+        }
+        settings.replaceAll((key, text) -> text.strip());
+        settings.values().removeIf(String::isEmpty);
+        return settings;
+    }
+
+    private Map<String, Object> regionSettings(ConfigurationPropertySource source) {
+        Map<String, Object> values = new TreeMap<>();
+        variableNames(source).forEach(name -> {
+            ConfigurationProperty variable = source.getConfigurationProperty(name);
+            if (variable != null) {
+                regionKeyOf(name).ifPresent(key -> values.put(key, variable.getValue()));
+            }
+        });
+        writtenNames(source).forEach(name -> {
+            RegionPropertyName property = RegionPropertyName.parse(name);
+            if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
+                values.computeIfAbsent(property.key(), key -> written.getProperty(name));
+            }
+        });
+        return values;
+    }
+
+    /** A variable cannot spell the name of a region, but it overrides a property that does. */
+    private Optional<String> regionKeyOf(ConfigurationPropertyName variable) {
+        String uniform = CachePropertyName.uniform(variable.toString());
+        return sources.stream()
+                .flatMap(ConcordProperties::writtenNames)
+                .filter(name -> CachePropertyName.uniform(name).equals(uniform))
+                .map(RegionPropertyName::parse)
+                .filter(Objects::nonNull)
+                .map(RegionPropertyName::key)
+                .findFirst();
+    }
+
+    /** Returns whether a property names servers or members. Validates nothing, and resolves no address. */
+    boolean namesCluster() {
+        return Stream.of("servers", "members", "members.dns", "members.file")
+                .flatMap(key -> properties(ROOT.append(key)).limit(1))
+                .anyMatch(property -> !property.getValue().toString().matches("(?i)(none)?"));
     }
 
     /** The cache settings among the environment variables, by the names of the variables. */
@@ -147,7 +222,7 @@ final class ConcordProperties {
                     property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
         } else if (isKnown(parsed)) {
             checkList(parsed);
-        } else {
+        } else if (RegionPropertyName.parse(name) == null) {
             found.setProperty(parsed.toString(), ""); // the loader rejects it, and suggests the closest key
         }
     }
@@ -173,6 +248,14 @@ final class ConcordProperties {
                             !cache.equals(property.cache())));
         } else if (isKnown(name)) {
             checkList(name);
+        } else if (HIBERNATE.isAncestorOf(name)) {
+            if (!isKnownVariable(name) && regionKeyOf(name).isEmpty()) {
+                Log.of(ConcordProperties.class)
+                        .warn(
+                                "The environment variable {} is ignored. It must name a setting of the second-level cache, or override a region's"
+                                        + " property under concord.hibernate",
+                                joined(name, "_").toUpperCase(Locale.ROOT));
+            }
         } else if (!isKnownVariable(name)) {
             // No error, because other programs may own the variable.
             new SettingsLoader(
@@ -221,14 +304,14 @@ final class ConcordProperties {
     /** Spring also reads an underscore for a dash. */
     private static boolean isKnownVariable(ConfigurationPropertyName name) {
         String whole = joined(name.isLastElementIndexed() ? name.getParent() : name, ".");
-        return Stream.concat(NODE_SETTINGS.values().stream().map(KnownSetting::key), STARTER_KEYS.stream())
+        return Stream.concat(NODE_SETTINGS.values().stream().map(KnownSetting::key), FRAMEWORK_KEYS.stream())
                 .anyMatch(key -> whole.equals(PREFIX + key.replace('-', '.')));
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {
         ConfigurationPropertyName whole = name.isLastElementIndexed() ? name.getParent() : name;
         return NODE_SETTINGS.containsKey(whole)
-                || STARTER_KEYS.stream().anyMatch(each -> ROOT.append(each).equals(whole));
+                || FRAMEWORK_KEYS.stream().anyMatch(each -> ROOT.append(each).equals(whole));
     }
 
     private void readNodeSetting(ConfigurationPropertyName name, KnownSetting setting) {
@@ -238,12 +321,16 @@ final class ConcordProperties {
         if (first == null) {
             return;
         }
-        String text = first.getName().isLastElementIndexed()
-                ? list(name)
-                : binder.bind(name, Bindable.of(String.class)).orElse(null);
+        String text = text(name, first);
         if (text != null) {
             put(setting.key(), setting, text, first.getOrigin());
         }
+    }
+
+    private @Nullable String text(ConfigurationPropertyName name, ConfigurationProperty first) {
+        return first.getName().isLastElementIndexed()
+                ? list(name)
+                : binder.bind(name, Bindable.of(String.class)).orElse(null);
     }
 
     /** @param origin the file and line, if Spring knows them */
@@ -266,11 +353,8 @@ final class ConcordProperties {
 
     /** Restores {@code on} or {@code off} from the boolean that YAML parsed; null for any other text. */
     private static @Nullable String word(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true" -> "on";
-            case "false" -> "off";
-            default -> null;
-        };
+        Boolean isOn = Switches.tryParse(text);
+        return isOn == null ? null : isOn ? "on" : "off";
     }
 
     /** Returns the properties with this name in all sources, including the first element of a list. */

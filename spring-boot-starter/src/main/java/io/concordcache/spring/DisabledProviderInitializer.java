@@ -47,7 +47,7 @@ final class DisabledProviderInitializer implements ApplicationContextInitializer
 
         @Override
         public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-            if (!"false".equalsIgnoreCase(environment.getProperty("concord.enabled"))
+            if (StarterSwitches.isEnabled(environment)
                     || environment.containsProperty(PROVIDER)
                     || System.getProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER) != null) {
                 return;

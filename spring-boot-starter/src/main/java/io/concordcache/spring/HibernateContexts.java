@@ -1,8 +1,9 @@
 package io.concordcache.spring;
 
-import io.concordcache.hibernate.compat.BootInternals;
 import io.concordcache.hibernate.config.ApplicationProperties;
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.log.Log;
+import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -13,11 +14,10 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.util.ClassUtils;
 
 /**
- * Applies {@code concord.hibernate.enabled} to session factories that the application builds itself, which Spring
- * Boot's customizers do not reach, and the {@link JCacheSubstitution} to all. Such a factory belongs to the context that its thread is starting, or else to the
+ * Applies {@code concord.hibernate.*}, a shared store and the {@link JCacheSubstitution} to session factories, including those that the application
+ * builds itself, which Spring Boot's customizers do not reach. Such a factory belongs to the context that its thread is starting, or else to the
  * only active one. Contexts without Concord are tracked too, so that they never get another's store. Thread-safe; not
  * API.
  */
@@ -58,8 +58,79 @@ public final class HibernateContexts
     }
 
     @Override
+    public void addDefaults(Map<String, Object> properties) {
+        List<ConfigurableApplicationContext> contexts = contextsOf(properties);
+        if (contexts.size() != 1 || disablingSwitch(contexts.get(0)) != null) {
+            return;
+        }
+        ConfigurableApplicationContext context = contexts.get(0);
+        HibernateStoreProperties.addSettings(properties, context.getEnvironment());
+        if (StarterSwitches.enablesHibernate(context.getEnvironment())
+                && !context.containsBean(CUSTOMIZER)
+                && !properties.containsKey(HibernateStoreProperties.FACTORY)
+                && !HibernateStoreProperties.namesStore(properties)) {
+            warn("the application has no bean of the type ConcordCacheManager");
+        }
+    }
+
+    @Override
+    public void complete(Map<String, Object> properties) {
+        List<ConfigurableApplicationContext> contexts = contextsOf(properties);
+        if (contexts.size() != 1) {
+            if (contexts.stream()
+                    .anyMatch(each -> !new ConcordProperties(each.getEnvironment())
+                            .hibernateSettings()
+                            .isEmpty())) {
+                Log.of(HibernateContexts.class)
+                        .warn(
+                                "concord.hibernate.* is not applied to a session factory, because it may belong to any of several application"
+                                        + " contexts. Set its properties hibernate.cache.concord.*");
+            }
+            return;
+        }
+        ConfigurableApplicationContext context = contexts.get(0);
+        HibernateStoreProperties.addSettings(
+                properties, context.getEnvironment()); // Concord runs, whatever the switches say
+        if (HibernateStoreProperties.namesStore(properties) || disablingSwitch(context) != null || isEnabled(context)) {
+            return;
+        }
+        ConcordCacheManager shared = SharedStores.manager(context);
+        if (shared != null) {
+            properties.put(HibernateStoreProperties.STORE, shared);
+            HibernateStoreProperties.addClassFilter(properties, shared.settings());
+            HibernateStoreProperties.addReplicaLag(properties, ReplicaSettings.of(context.getEnvironment()));
+        }
+    }
+
+    @Override
+    public void checkDefaultStore(Map<String, Object> properties) {
+        contextsOf(properties).stream()
+                .filter(context -> SharedStores.isConfigured(context) && SharedStores.isDefaultPrivate(context))
+                .findFirst()
+                .ifPresent(HibernateContexts::warnOfPrivateStore);
+    }
+
+    private static void warnOfPrivateStore(ConfigurableApplicationContext context) {
+        String disabling = disablingSwitch(context);
+        Log.of(HibernateContexts.class)
+                .warn(
+                        "Hibernate's second-level cache is private to this instance, and becomes stale when another instance commits. It does not"
+                                + " use the application's cluster, because {}",
+                        disabling != null
+                                ? disabling + "=false. Set that to true, or disable the cache by removing "
+                                        + HibernateStoreProperties.FACTORY
+                                : "the starter cannot pass a store to this session factory. Set its property "
+                                        + HibernateStoreProperties.STORE_URI + ", or " + HibernateStoreProperties.STORE
+                                        + " to the cache manager");
+    }
+
+    private static @Nullable String disablingSwitch(ConfigurableApplicationContext context) {
+        return StarterSwitches.disablingHibernate(context.getEnvironment());
+    }
+
+    @Override
     public void addTo(Map<String, Object> properties) {
-        List<ConfigurableApplicationContext> contexts = candidates();
+        List<ConfigurableApplicationContext> contexts = contextsOf(properties);
         if (contexts.stream().noneMatch(HibernateContexts::isEnabled)) {
             return;
         }
@@ -77,17 +148,19 @@ public final class HibernateContexts
         }
     }
 
-    /** Records the context for {@link #replaceJCache}, because Spring Boot may build the factory on another thread. */
+    /** Records the context, because Spring Boot may build the factory on another thread. */
     static void identify(ConfigurableApplicationContext context, Map<String, Object> properties) {
-        if (ClassUtils.isPresent(BootInternals.JCACHE, context.getClassLoader())) {
-            properties.put(OWNER, new Owner(context));
-        }
+        properties.put(OWNER, new Owner(context));
+    }
+
+    /** Returns the contexts to which a session factory may belong. */
+    private static List<ConfigurableApplicationContext> contextsOf(Map<String, Object> properties) {
+        return properties.get(OWNER) instanceof Owner owner ? List.of(owner.context) : candidates();
     }
 
     @Override
     public void replaceJCache(Map<String, Object> properties, JCacheFactory factory) {
-        List<ConfigurableApplicationContext> contexts =
-                properties.get(OWNER) instanceof Owner owner ? List.of(owner.context) : candidates();
+        List<ConfigurableApplicationContext> contexts = contextsOf(properties);
         JCacheTarget target =
                 contexts.stream().anyMatch(HibernateContexts::hasStarter) ? JCacheTarget.of(properties, factory) : null;
         if (target != null) {
@@ -96,7 +169,7 @@ public final class HibernateContexts
     }
 
     private static boolean hasStarter(ConfigurableApplicationContext context) {
-        return context.getEnvironment().getProperty("concord.enabled", Boolean.class, true);
+        return StarterSwitches.isEnabled(context.getEnvironment());
     }
 
     private static List<ConfigurableApplicationContext> candidates() {
@@ -112,8 +185,7 @@ public final class HibernateContexts
     }
 
     private static boolean isEnabled(ConfigurableApplicationContext context) {
-        return context.containsBean(CUSTOMIZER)
-                && context.getEnvironment().getProperty("concord.hibernate.enabled", Boolean.class, false);
+        return context.containsBean(CUSTOMIZER) && StarterSwitches.enablesHibernate(context.getEnvironment());
     }
 
     private static void warn(String reason) {

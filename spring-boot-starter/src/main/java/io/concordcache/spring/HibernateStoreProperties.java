@@ -4,6 +4,7 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.Locale;
 import java.util.Map;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The Hibernate properties that put the second-level cache on a store. */
 final class HibernateStoreProperties {
@@ -16,6 +17,13 @@ final class HibernateStoreProperties {
 
     static boolean namesStore(Map<String, Object> properties) {
         return properties.containsKey(STORE_URI) || properties.containsKey(STORE);
+    }
+
+    /** Adds {@code concord.hibernate.*}, where the session factory has no value of its own. */
+    static void addSettings(Map<String, Object> properties, ConfigurableEnvironment environment) {
+        new ConcordProperties(environment)
+                .hibernateSettings()
+                .forEach((key, value) -> properties.putIfAbsent(PREFIX + key, value));
     }
 
     static void addReplicaLag(Map<String, Object> properties, ReplicaSettings replicas) {

@@ -1,16 +1,17 @@
 package io.concordcache.spring;
 
+import static io.concordcache.spring.SharedStores.isClustered;
+import static io.concordcache.spring.SharedStores.starterSettings;
+
 import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.BeansException;
@@ -101,9 +102,8 @@ final class JCacheSubstitution {
                 ? null
                 : context.getBean(EarlyStoreStarter.class).spareManager(settings);
         try {
-            ConcordCacheManager bean = JCacheTarget.unwrap(
-                    context.getBeanProvider(CacheManager.class).getIfUnique());
-            return bean != null && isClustered(bean.settings()) ? bean : spare;
+            ConcordCacheManager bean = SharedStores.managerBean(context);
+            return bean != null ? bean : spare;
         } catch (BeansException e) {
             if (!e.contains(BeanCurrentlyInCreationException.class)) {
                 throw e;
@@ -111,19 +111,6 @@ final class JCacheSubstitution {
             isCircular = true;
             return spare;
         }
-    }
-
-    /** Returns null unless the starter opens the application's store. */
-    private static @Nullable ConcordSettings starterSettings(ApplicationContext context) {
-        return context.containsBean(EarlyStoreStarter.BEAN) ? context.getBean(ConcordSettings.class) : null;
-    }
-
-    /** A node that serves clients counts, because they share its regions. */
-    private static boolean isClustered(@Nullable ConcordSettings settings) {
-        return settings != null
-                && !(settings.node() instanceof MemberSettings member
-                        && member.cluster() == null
-                        && member.listen() == null);
     }
 
     private static <T> List<T> present(@Nullable T first, @Nullable T second) {

@@ -64,7 +64,12 @@ record JCacheTarget(
         try {
             URL resource = factory.resources().apply(location).orElse(null);
             URI uri = resource == null ? new URI(location) : resource.toURI();
-            return new JCacheTarget(null, uri, SettingsLoader.ofThisProcess().load(uri, factory.loader(), null));
+            return new JCacheTarget(
+                    null,
+                    uri,
+                    SettingsLoader.ofThisProcess()
+                            .withMicroProfileConfig(factory.loader())
+                            .load(uri, factory.loader(), null));
         } catch (URISyntaxException | ConfigurationException e) {
             return null;
         }

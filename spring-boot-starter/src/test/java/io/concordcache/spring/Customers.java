@@ -27,10 +27,14 @@ record Customers(EntityManagerFactory factory) {
 
     /** An application that maps only {@link Customer}, with the second-level cache on the starter's store. */
     static ApplicationContextRunner application() {
+        return withoutCache().withPropertyValues("concord.hibernate.enabled=true");
+    }
+
+    /** The same application, without any setting of a cache. */
+    static ApplicationContextRunner withoutCache() {
         return Boot.with("DataSourceAutoConfiguration", "HibernateJpaAutoConfiguration")
                 .withBean(PersistenceManagedTypes.class, () -> PersistenceManagedTypes.of(Customer.class.getName()))
                 .withPropertyValues(
-                        "concord.hibernate.enabled=true",
                         "spring.jpa.hibernate.ddl-auto=none",
                         "spring.jpa.properties.hibernate.generate_statistics=true");
     }

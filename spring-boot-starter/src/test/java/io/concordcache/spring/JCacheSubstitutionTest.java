@@ -85,7 +85,7 @@ class JCacheSubstitutionTest {
         withEhcache = loader("ehcache", withJCache);
     }
 
-    private static URLClassLoader loader(String jar, ClassLoader parent) throws IOException {
+    static URLClassLoader loader(String jar, ClassLoader parent) throws IOException {
         return new URLClassLoader(
                 new URL[] {
                     Path.of("target", "other-caches", jar + ".jar").toUri().toURL()
@@ -148,7 +148,7 @@ class JCacheSubstitutionTest {
         Class<Object> type = (Class<Object>) ClassUtils.resolveClassName("org.springframework.boot." + name, null);
         return application.withInitializer(context -> ((GenericApplicationContext) context).registerBean(type, () -> {
             Consumer<T> customizer = bean.apply(context);
-            return Proxy.newProxyInstance(withJCache, new Class<?>[] {type}, (proxy, method, arguments) -> {
+            return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                 if (method.getDeclaringClass() == Object.class) {
                     return method.invoke(customizer, arguments);
                 }
@@ -168,7 +168,7 @@ class JCacheSubstitutionTest {
                 });
     }
 
-    private static ApplicationContextRunner creatingCaches(
+    static ApplicationContextRunner creatingCaches(
             ApplicationContextRunner application, Function<ApplicationContext, Consumer<CacheManager>> bean) {
         return withCustomizer(
                 application,

@@ -78,8 +78,14 @@ class MetadataTest {
         add(
                 "concord.hibernate.enabled",
                 "java.lang.Boolean",
-                "Whether Hibernate's second-level cache is in the store of the application.",
-                "false");
+                "Whether Hibernate's second-level cache is in the store of the application. If unset, it is there"
+                        + " only if Hibernate names Concord's region factory and that store is shared.",
+                null);
+        add(
+                "concord.hibernate",
+                "java.util.Map<java.lang.String,java.lang.String>",
+                "Settings of the second-level cache, such as verify. The properties hibernate.cache.concord.* override them.",
+                null);
         add(
                 "concord.annotations.on-unavailable",
                 "java.lang.String",

@@ -221,4 +221,38 @@ class PropertiesTest {
                 .isNotNull();
         return Files.readString(log);
     }
+
+    @Test
+    void suggestionsIncludeTheKeysOfTheStarterAndOfHibernate() {
+        assertThat(catchThrowable(() -> described("concord.read-timeout: 1s")))
+                .hasMessageEndingWith(
+                        "did you mean 'concord.annotations.read-timeout' or 'concord.hibernate.read-timeout'?");
+        assertThat(catchThrowable(() -> described("concord.hibernate.read-timout: 1s")))
+                .hasMessageEndingWith("did you mean 'concord.hibernate.read-timeout'?");
+        assertThat(catchThrowable(() -> described("concord.hibernate.enable: true")))
+                .hasMessageEndingWith("did you mean 'concord.hibernate.enabled'?");
+    }
+
+    @Test
+    void anUnknownVariableForHibernateIsReported() throws IOException {
+        try (StarterWarnings warnings = new StarterWarnings()) {
+            settings("", Map.of("CONCORD_HIBERNATE_VERFY", "1%", "CONCORD_HIBERNATE_ONWRONGHIT", "log"));
+            assertThat(warnings.messages()).singleElement().asString().contains("CONCORD_HIBERNATE_VERFY");
+        }
+    }
+
+    @Test
+    void theStartersSwitchHasTheSyntaxOfAllSwitches() {
+        Boot.with()
+                .withPropertyValues("concord.enabled=On")
+                .run(context -> assertThat(context).hasBean("concordCacheManager"));
+        for (String off : List.of("No", "0", "")) {
+            Boot.with()
+                    .withPropertyValues("concord.enabled=" + off)
+                    .run(context -> assertThat(context).doesNotHaveBean("concordCacheManager"));
+        }
+        Boot.with()
+                .withPropertyValues("concord.enabled=ture")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("concord.enabled = 'ture'"));
+    }
 }

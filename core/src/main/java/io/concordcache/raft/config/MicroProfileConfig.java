@@ -81,7 +81,7 @@ public final class MicroProfileConfig {
         return properties;
     }
 
-    private static boolean isSpring(ClassLoader application) {
+    static boolean isSpring(ClassLoader application) {
         return application.getResource(SPRING_STARTER) != null;
     }
 

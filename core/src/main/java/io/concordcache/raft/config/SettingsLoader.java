@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.text.Switches;
 import java.net.URI;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -47,6 +49,7 @@ public final class SettingsLoader {
     /** Shorter keys resemble too many unrelated property names to be checked for typos. */
     private static final int SHORTEST_MISTYPED = 8;
 
+    private static final String HIBERNATE = "hibernate.";
     private static final String REGION_FACTORY = "io/concordcache/hibernate/ConcordRegionFactory.class";
 
     private static final Pattern SERVICE_PORT_VARIABLE = Pattern.compile("CONCORD_(.*_)?PORT");
@@ -106,12 +109,16 @@ public final class SettingsLoader {
         Map<String, String> system = new TreeMap<>(systemProperties);
         Map<String, MicroProfileConfig.Property> settings = new TreeMap<>();
         Map<String, String> keys = keysByVariable();
+        if (MicroProfileConfig.isSpring(application)) { // the starter passes these to the region factory
+            variables.keySet().removeIf(name -> name.startsWith(Setting.variable(HIBERNATE)));
+            system.keySet().removeIf(name -> name.startsWith(SettingTable.PROPERTY_PREFIX + HIBERNATE));
+        }
         MicroProfileConfig.read(application, SettingTable.PROPERTY_PREFIX, keys.values())
                 .forEach((key, property) -> {
                     String variable = MicroProfileConfig.variable(property.name());
-                    if (key.startsWith("hibernate.")) { // read by the region factory
+                    if (key.startsWith(HIBERNATE)) { // read by the region factory
                         if (key.equals("hibernate.enabled")
-                                && Boolean.parseBoolean(property.value().strip())
+                                && Boolean.TRUE.equals(Switches.tryParse(property.value()))
                                 && application.getResource(REGION_FACTORY) == null) {
                             throw new ConfigurationException(property.name() + " (" + property.origin()
                                     + ") needs the dependency concord-hibernate-region");
@@ -228,6 +235,32 @@ public final class SettingsLoader {
         return new SettingsLoader(variables, names, fileSystem);
     }
 
+    /**
+     * Checks the name of a property in a framework that has more keys under {@code concord.}, so that the error can suggest those too.
+     *
+     * @param key the name without that prefix
+     * @throws ConfigurationException if it is not a setting
+     */
+    public static void checkKey(String key, Collection<String> frameworkKeys) {
+        if (SettingTable.find(key) != null) {
+            return;
+        }
+        String name = SettingTable.PROPERTY_PREFIX + key;
+        List<String> known = Stream.concat(
+                        candidates(key).stream(),
+                        key.startsWith(SettingTable.CACHES) ? Stream.empty() : frameworkKeys.stream())
+                .map(SettingTable.PROPERTY_PREFIX::concat)
+                .toList();
+        String inSections = known.stream()
+                .filter(each -> each.endsWith("." + key))
+                .map(MessageText::quote)
+                .collect(Collectors.joining(" or "));
+        Origin origin = Origin.properties(name);
+        throw inSections.isEmpty()
+                ? unknown(name, origin, known)
+                : unknown(name, origin, "did you mean " + inSections + "?");
+    }
+
     /** Returns the error for an unknown key. */
     static ConfigurationException unknown(String key, Origin origin) {
         return unknown(key, origin, candidates(key));
@@ -238,6 +271,10 @@ public final class SettingsLoader {
                 .map(nearest -> "did you mean " + MessageText.quote(nearest) + "?")
                 .orElseGet(() -> "the known settings are "
                         + known.stream().map(MessageText::shorten).collect(Collectors.joining(", ")));
+        return unknown(written, origin, help);
+    }
+
+    private static ConfigurationException unknown(String written, Origin origin, String help) {
         return new ConfigurationException(
                 "unknown setting " + MessageText.quote(written) + " (" + origin + "); " + help);
     }

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class StarterWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger;
     private final List<String> messages = new CopyOnWriteArrayList<>();
+    private final List<String> all = new CopyOnWriteArrayList<>();
 
     public StarterWarnings() {
         this("io.concordcache.spring");
@@ -25,9 +26,15 @@ public final class StarterWarnings extends AppenderBase<ILoggingEvent> implement
 
     @Override
     protected void append(ILoggingEvent event) {
+        all.add(event.getFormattedMessage());
         if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
             messages.add(event.getFormattedMessage());
         }
+    }
+
+    /** Includes the lower levels that are enabled. */
+    public List<String> all() {
+        return all;
     }
 
     public List<String> messages() {

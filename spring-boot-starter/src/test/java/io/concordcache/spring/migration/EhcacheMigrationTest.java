@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.spring.MigrationPage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import javax.cache.CacheManager;
 import org.ehcache.config.builders.CacheConfigurationBuilder;
 import org.ehcache.config.builders.ExpiryPolicyBuilder;
@@ -55,17 +53,7 @@ class EhcacheMigrationTest {
 
     /** The lines of the blocks of properties in the section, numbered from 0. */
     private static String[] documented(int block) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "migration.md"));
-        return Pattern.compile("```properties\n(.*?)```", Pattern.DOTALL)
-                .matcher(page.substring(page.indexOf("## From Spring Boot with Ehcache")))
-                .results()
-                .toList()
-                .get(block)
-                .group(1)
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .toArray(String[]::new);
+        return MigrationPage.properties("From Spring Boot with Ehcache", block);
     }
 
     private static SpringApplicationBuilder application(Class<?>... configurations) {

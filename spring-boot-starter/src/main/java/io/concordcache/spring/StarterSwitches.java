@@ -1,0 +1,65 @@
+package io.concordcache.spring;
+
+import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.raft.text.Switches;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Reads the starter's two switches. Spring Boot's own conditions would take {@code on}, {@code yes} or a typo for false. */
+final class StarterSwitches {
+    private static final String STARTER = "concord.enabled";
+    private static final String HIBERNATE = "concord.hibernate.enabled";
+
+    private StarterSwitches() {}
+
+    /** An empty value disables the starter, as in Spring Boot's conditions. */
+    static boolean isEnabled(Environment environment) {
+        return !environment.containsProperty(STARTER) || Boolean.TRUE.equals(read(environment, STARTER));
+    }
+
+    static boolean enablesHibernate(Environment environment) {
+        return Boolean.TRUE.equals(read(environment, HIBERNATE));
+    }
+
+    /** Returns the name of the switch that keeps the starter from configuring Hibernate, or null. */
+    static @Nullable String disablingHibernate(Environment environment) {
+        if (!isEnabled(environment)) {
+            return STARTER;
+        }
+        return Boolean.FALSE.equals(read(environment, HIBERNATE)) ? HIBERNATE : null;
+    }
+
+    private static @Nullable Boolean read(Environment environment, String name) {
+        String text = environment.getProperty(name, "").strip();
+        if (text.equals("0") || text.equals("1")) { // as in Spring's own properties
+            return text.equals("1");
+        }
+        Boolean value = Switches.tryParse(text);
+        if (value == null && !text.isEmpty()) {
+            throw new ConfigurationException(name + " = '" + text + "' is not an allowed value; use true or false");
+        }
+        return value;
+    }
+
+    /** Matches unless {@code concord.enabled} is off. */
+    static final class OnEnabled extends SpringBootCondition {
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            boolean isOn = isEnabled(context.getEnvironment());
+            return new ConditionOutcome(isOn, STARTER + " is " + isOn);
+        }
+    }
+
+    /** Matches if {@code concord.hibernate.enabled} is on. */
+    static final class OnHibernateEnabled extends SpringBootCondition {
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            boolean isOn = enablesHibernate(context.getEnvironment());
+            return new ConditionOutcome(isOn, HIBERNATE + " is " + isOn);
+        }
+    }
+}
