@@ -7,7 +7,7 @@ import java.util.List;
  * The levels of the replicated state machine. A level fixes which commands the log may contain, what they mean, and the snapshot
  * format. It is part of the state, is raised by {@link Command.SetLevel}, and never falls.
  *
- * <p>Levels 1 to 3 are released and frozen: a new command, condition, mutation or snapshot record needs level 4.
+ * <p>Levels 1 to 4 are released and frozen: a new command, condition, mutation or snapshot record needs level 5.
  */
 public final class FeatureLevel {
     /** The level of releases 0.1.0 and 0.2.0. */

@@ -23,13 +23,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A released feature level never changes, because a member of that release stops at a log entry or snapshot record that
- * it cannot read. The numbers here describe 0.4.0; change them only when a higher level is released.
+ * it cannot read. The numbers here describe 0.5.0; change them only when a higher level is released.
  */
 class FrozenFeatureLevelTest {
-    private static final int FROZEN_LEVEL = 3;
-    private static final int FROZEN_GOLDEN_ENTRIES = 58;
-    private static final int FROZEN_SNAPSHOT_TAGS = 20;
+    private static final int FROZEN_LEVEL = 4;
+    private static final int FROZEN_GOLDEN_ENTRIES = 65;
+    private static final int FROZEN_SNAPSHOT_TAGS = 24;
     private static final int LEVEL_2_GOLDEN_ENTRIES = 43;
+    private static final int LEVEL_3_GOLDEN_ENTRIES = 58;
+    private static final int LEVEL_3_SNAPSHOT_TAGS = 20;
     private static final int DIGEST_BYTES = 32;
 
     private static String needsNextLevel(Object addition) {
@@ -95,24 +97,27 @@ class FrozenFeatureLevelTest {
     void backupsHaveNoNewRecords() throws IOException {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         SnapshotCodec.writeBackup(GoldenSamples.machineWithFloors().view(), "cluster", backup);
-        assertThat(recordTags(backup.toByteArray())).allMatch(tag -> tag < FROZEN_SNAPSHOT_TAGS);
+        assertThat(recordTags(backup.toByteArray())).allMatch(tag -> tag < LEVEL_3_SNAPSHOT_TAGS);
     }
 
     @Test
-    void noCommandMovesBetweenLevels2And3() throws IOException {
+    void noCommandMovesBetweenReleasedLevels() throws IOException {
         List<LogEntry> golden = GoldenBytesTest.goldenEntries();
         assertThat(commands(golden.subList(0, LEVEL_2_GOLDEN_ENTRIES))).allMatch(command -> command.level() <= 2);
-        assertThat(commands(golden.subList(LEVEL_2_GOLDEN_ENTRIES, FROZEN_GOLDEN_ENTRIES)))
+        assertThat(commands(golden.subList(LEVEL_2_GOLDEN_ENTRIES, LEVEL_3_GOLDEN_ENTRIES)))
                 .filteredOn(command -> !(command instanceof Command.SetLevel))
                 .allMatch(command -> command.level() == 3);
+        assertThat(commands(golden.subList(LEVEL_3_GOLDEN_ENTRIES, FROZEN_GOLDEN_ENTRIES)))
+                .filteredOn(command -> !(command instanceof Command.SetLevel))
+                .allMatch(command -> command.level() == 4);
     }
 
     /** Catches a new encoding of an existing type, too. */
     @ParameterizedTest
     @CsvSource({
-        "wire.CommandCodec$CommandTag, 20",
-        "wire.CommandCodec$ConditionTag, 8",
-        "wire.CommandCodec$MutationTag, 5",
+        "wire.CommandCodec$CommandTag, 23",
+        "wire.CommandCodec$ConditionTag, 9",
+        "wire.CommandCodec$MutationTag, 6",
         "wire.ShardCodec$StepTag, 15",
         "wire.RecoveryCodec$Tag, 9",
         "core.Command$Returning, 2",
