@@ -29,12 +29,13 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Region entries of 0.4.0 keep their keys, so that releases invalidate each other's entries. Their values may be misses, but
- * are never misread. Commit 740286a3 wrote the golden file with Hibernate 7.4, by calling {@link #open} and {@link #read}.
- * Neither the file nor the mapping may be edited.
+ * Region entries of 0.4.0 and 0.5.0 keep their keys, so that releases invalidate each other's entries. Their values may be misses, but
+ * are never misread. Commits 740286a3 and ca1264cb wrote the golden files with Hibernate 7.4, by calling {@link #open} and {@link #read}.
+ * Neither the files nor the mapping may be edited.
  */
 class OlderRegionsTest {
     @Entity(name = "Book")
@@ -81,8 +82,8 @@ class OlderRegionsTest {
         });
     }
 
-    private static List<GoldenEntry> golden(CacheStore store) throws IOException {
-        try (InputStream in = OlderRegionsTest.class.getResourceAsStream("/golden/regions-0.4.0.txt")) {
+    private static List<GoldenEntry> golden(CacheStore store, String release) throws IOException {
+        try (InputStream in = OlderRegionsTest.class.getResourceAsStream("/golden/regions-" + release + ".txt")) {
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
@@ -96,11 +97,12 @@ class OlderRegionsTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    @Test
-    void entriesAreReadOrReplacedUnderTheirKeys() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    void entriesAreReadOrReplacedUnderTheirKeys(String release) throws IOException {
         try (LocalStore store = Stores.local(System::currentTimeMillis);
                 SessionFactory factory = open(store)) {
-            List<GoldenEntry> golden = golden(store);
+            List<GoldenEntry> golden = golden(store, release);
             for (GoldenEntry entry : golden) {
                 Mutation put = new Mutation.Put(entry.value, Expiry.BY_RULE);
                 assertThat(store.execute(new Command.Write(entry.region, entry.key, Condition.ABSENT, put))

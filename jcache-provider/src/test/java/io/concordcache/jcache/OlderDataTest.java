@@ -7,9 +7,15 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.cluster.Archives;
 import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
+import java.io.Serializable;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,11 +51,24 @@ import org.springframework.data.domain.Sort;
  *
  * <p>{@code older/740286a3.zip} was written by release 0.4.0 at feature level 3, and adds the caches {@code updates} and
  * {@code named}. Never regenerate it.
+ *
+ * <p>{@code older/ca1264cb.zip} was written by release 0.5.0 at feature level 4, and adds the cache {@code inherited} and the
+ * region {@code rows}. Never regenerate it.
  */
 class OlderDataTest {
     private static final String RELEASE_0_2_0 = "09af6111";
     private static final String RELEASE_0_3_0 = "e16e0ba6";
     private static final String RELEASE_0_4_0 = "740286a3";
+    private static final String RELEASE_0_5_0 = "ca1264cb";
+
+    /** Not serializable, so Java serialization would lose its field. */
+    static class Identified {
+        long id;
+    }
+
+    static class Customer extends Identified implements Serializable {
+        private static final long serialVersionUID = 1;
+    }
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
@@ -57,7 +76,7 @@ class OlderDataTest {
     private Path temporary;
 
     static List<String> commits() {
-        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0);
+        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0);
     }
 
     private void unpack(String commit) throws IOException {
@@ -143,7 +162,7 @@ class OlderDataTest {
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
         assertThat(Backup.restore(manager.store(), temporary.resolve("backup"), restored -> {})
                         .leftOut())
-                .isEmpty();
+                .allMatch(CacheDefinition::isRegion);
         checkAll(manager);
         checkExpiringEntries(manager);
     }
@@ -165,7 +184,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0})
     void aDirectoryKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = start();
@@ -174,7 +193,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0})
     void aBackupKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
@@ -184,7 +203,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3"})
+    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4"})
     void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
         unpack(commit);
         assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
@@ -194,9 +213,10 @@ class OlderDataTest {
      * The soft locks last 100 years. The snapshot has that of {@code updated}, and a TTL of one minute for {@code extended};
      * the log ends that update, and extends that TTL to 100 years.
      */
-    @Test
-    void aDirectoryKeepsSoftLocksAndExtendedDeadlines() throws IOException {
-        unpack(RELEASE_0_4_0);
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0})
+    void aDirectoryKeepsSoftLocksAndExtendedDeadlines(String commit) throws IOException {
+        unpack(commit);
         ConcordCache<String, Integer> cache =
                 (ConcordCache<String, Integer>) start().<String, Integer>getCache("updates");
         assertThat(cache.get("updated")).isEqualTo(2);
@@ -208,10 +228,42 @@ class OlderDataTest {
                 .containsExactly("updated");
     }
 
-    /** The cache was created with {@code caches.named.max-entries=5000}. */
+    /** The prefixes are locked, and the rows have the version floor 7, for 100 years. */
     @Test
-    void aBoundThatWasSetByNameOutlastsADefault() throws IOException {
-        unpack(RELEASE_0_4_0);
+    void aDirectoryKeepsPrefixLocksVersionFloorsAndInheritedFields() throws IOException {
+        unpack(RELEASE_0_5_0);
+        ConcordCacheManager manager = start();
+
+        for (String place : List.of("snapshot", "log")) {
+            assertThat(storesLoad(manager.store(), "prefix-in-" + place + "/1", 7))
+                    .as(place)
+                    .isFalse();
+            assertThat(storesLoad(manager.store(), "row-in-" + place, 6))
+                    .as(place)
+                    .isFalse();
+            assertThat(storesLoad(manager.store(), "row-in-" + place, 7))
+                    .as(place)
+                    .isTrue();
+            assertThat(manager.<String, Customer>getCache("inherited").get(place).id)
+                    .as(place)
+                    .isEqualTo(7);
+        }
+    }
+
+    private static boolean storesLoad(CacheStore store, String key, long rowVersion) {
+        long region = requireNonNull(store.cache(CacheDefinition.nameOfRegion("rows")))
+                .id();
+        Bytes bytes = Bytes.wrap(key.getBytes(StandardCharsets.UTF_8));
+        long now = store.execute(new Command.Tick()).afterVersion();
+        return store.execute(new Command.PutFromLoad(new Slot(region, bytes), now, bytes, rowVersion))
+                .held();
+    }
+
+    /** The cache was created with {@code caches.named.max-entries=5000}. */
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0})
+    void aBoundThatWasSetByNameOutlastsADefault(String commit) throws IOException {
+        unpack(commit);
         ConcordCacheManager manager = open("concord:local?caches.default.max-entries=500&durability=disk&directory="
                 + temporary.resolve("directory"));
         manager.createCache(

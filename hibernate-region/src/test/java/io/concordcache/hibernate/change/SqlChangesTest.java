@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a change by plain SQL invalidates, and what it leaves cached. */
 @Tag("system")
@@ -74,10 +76,11 @@ class SqlChangesTest extends ChangeFixture {
         names().caches("[]");
     }
 
-    @Test
-    void theTriggersAndTablesOfRelease040NeedNoMigration() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    void theTriggersAndTablesOfOlderReleasesNeedNoMigration(String release) throws IOException {
         open(Map.of(WATCHED, "none"), Shop.CATALOG).close();
-        try (InputStream script = getClass().getResourceAsStream("/golden/sql-changes-0.4.0.sql")) {
+        try (InputStream script = getClass().getResourceAsStream("/golden/sql-changes-" + release + ".sql")) {
             sql(new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
         startShop(Map.of(SCHEMA_ACTION, "validate"));
