@@ -110,25 +110,6 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- in addition to this jar, because that of 0.4.0 includes serialization -->
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <configuration>
-              <newVersions>
-                <file implementation="japicmp.maven.ConfigurationFile">
-                  <path>${project.basedir}/../serialization/target/concord-serialization-${project.version}.jar</path>
-                </file>
-              </newVersions>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 
   <build>

@@ -102,21 +102,6 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- 0.4.0 has these types in concord-core, whose comparison includes this jar -->
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 
   <build>

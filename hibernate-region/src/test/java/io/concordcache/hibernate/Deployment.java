@@ -20,19 +20,32 @@ import org.hibernate.SessionFactory;
 
 /** The store and the releases of two application nodes, numbered 0 and 1. */
 public final class Deployment implements AutoCloseable {
-    /** The highest feature level of release 0.4.0. */
-    private static final int PREVIOUS_LEVEL = 3;
-
     public enum Layout {
-        SINGLE_NODE,
-        CLIENTS,
+        SINGLE_NODE(null, FeatureLevel.LATEST),
+        CLIENTS(null, FeatureLevel.LATEST),
         /** Node 1 runs the previous release. */
-        MIXED_RELEASES,
+        MIXED_RELEASES("", FeatureLevel.LATEST),
+        /** Node 1 runs the last release without write checks and version floors. */
+        BESIDE_0_4_0("0.4.0", FeatureLevel.LATEST),
         /** The same before the upgrade of the servers is finalized. */
-        MIXED_RELEASES_AT_LEVEL_3;
+        BESIDE_0_4_0_AT_LEVEL_3("0.4.0", 3);
+
+        /** The release of node 1: null for this one, empty for the previous one. */
+        private final String release;
+
+        private final int level;
+
+        Layout(String release, int level) {
+            this.release = release;
+            this.level = level;
+        }
 
         public boolean isMixed() {
-            return this == MIXED_RELEASES || this == MIXED_RELEASES_AT_LEVEL_3;
+            return release != null;
+        }
+
+        public boolean isBeside040() {
+            return "0.4.0".equals(release);
         }
     }
 
@@ -54,8 +67,8 @@ public final class Deployment implements AutoCloseable {
     /** @param wrapper wraps the stores of this release */
     public Deployment(Layout layout, UnaryOperator<CacheStore> wrapper) throws IOException, InterruptedException {
         this.wrapper = wrapper;
-        int level = layout == Layout.MIXED_RELEASES_AT_LEVEL_3 ? PREVIOUS_LEVEL : FeatureLevel.LATEST;
-        previous = layout.isMixed() ? new PreviousRelease() : null;
+        int level = layout.level;
+        previous = layout.isMixed() ? new PreviousRelease(layout.release) : null;
         if (layout == Layout.SINGLE_NODE) {
             cluster = null;
             stores.add(MemberStore.start(MemberSettings.memory()));

@@ -20,15 +20,18 @@ import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.registry.classloading.internal.ClassLoaderServiceImpl;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
-/** Runs the previous release of Concord in this JVM. It shares Hibernate, the entities and the JDBC drivers with the tests. */
+/** Runs an earlier release of Concord in this JVM. It shares Hibernate, the entities and the JDBC drivers with the tests. */
 public final class PreviousRelease implements AutoCloseable {
     private static final String PACKAGE = "io.concordcache.";
 
     private final URLClassLoader loader;
+    private final String version;
 
-    public PreviousRelease() throws IOException, InterruptedException {
+    /** @param version empty for the previous release */
+    public PreviousRelease(String version) throws IOException, InterruptedException {
+        this.version = version;
         List<URL> urls = new ArrayList<>();
-        for (Path jar : jars("")) {
+        for (Path jar : jars(version)) {
             urls.add(jar.toUri().toURL());
         }
         loader = new ChildFirstLoader(urls.toArray(URL[]::new));
@@ -56,7 +59,9 @@ public final class PreviousRelease implements AutoCloseable {
                 .applySetting(
                         "hibernate.cache.concord.uri",
                         "concord://" + cluster.members().get(0).address());
-        registry.getSettings().remove("hibernate.cache.concord.read-timeout"); // set by the build; 0.4.0 rejects it
+        if (version.equals("0.4.0")) {
+            registry.getSettings().remove("hibernate.cache.concord.read-timeout"); // set by the build; unknown there
+        }
         SessionFactory factory = new Databases().open(registry, settings, entities);
         Object regions =
                 factory.unwrap(SessionFactoryImplementor.class).getCache().getRegionFactory();

@@ -20,6 +20,8 @@ import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node of an earlier release runs beside a node of this release. */
 @Tag("system")
@@ -66,18 +68,20 @@ class PreviousReleaseIT {
     }
 
     @Test
-    void eachReloadsTheOthersValuesAndSeesItsCommits() throws Exception {
-        runBeside(classPathOf(""));
+    void eachHitsTheOthersValuesAndSeesItsCommits() throws Exception {
+        runBeside(classPathOf(""), 0);
     }
 
-    /** The value tags of 0.3.0 name no database. */
-    @Test
+    /** Their values have other formats. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
     @Tag("long")
-    void besideRelease030EachAlsoReloadsTheOthersValues() throws Exception {
-        runBeside(classPathOf("0.3.0"));
+    void besideOlderReleasesEachReloadsTheOthersValues(String version) throws Exception {
+        runBeside(classPathOf(version), 2);
     }
 
-    private static void runBeside(String classPath) throws Exception {
+    /** @param reloads the number of statements that a node needs for what the other has cached */
+    private static void runBeside(String classPath, int reloads) throws Exception {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database =
                 Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
@@ -92,10 +96,10 @@ class PreviousReleaseIT {
                 try {
                     UnaryOperator<String> previous = line -> ask(process, line);
                     UnaryOperator<String> current = line -> Application.apply(factory, line);
-                    assertReloaded(previous, current, "a");
-                    assertReloaded(previous, current, "b");
-                    assertReloaded(current, previous, "c");
-                    assertReloaded(current, previous, "d");
+                    assertSeen(previous, current, "a", reloads);
+                    assertSeen(previous, current, "b", reloads);
+                    assertSeen(current, previous, "c", reloads);
+                    assertSeen(current, previous, "d", reloads);
                 } finally {
                     process.destroyForcibly().waitFor();
                 }
@@ -110,11 +114,12 @@ class PreviousReleaseIT {
         return process.inputReader().lines().findFirst().orElseThrow();
     }
 
-    private static void assertReloaded(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
+    private static void assertSeen(
+            UnaryOperator<String> writer, UnaryOperator<String> reader, String name, int reloads) {
         String names = name + "[" + name + "] ";
         assertThat(writer.apply(name)).startsWith(names);
         await().until(() -> writer.apply("").equals(names + 0));
-        assertThat(reader.apply("")).isEqualTo(names + 2);
+        assertThat(reader.apply("")).isEqualTo(names + reloads);
         await().until(() -> reader.apply("").equals(names + 0));
     }
 }

@@ -27,7 +27,7 @@ class InterleavedIT {
      * An update by release 0.4.0 caches a row that another transaction has soft-deleted, and leaves a natural id cached
      * that it overwrites.
      */
-    private static final Set<InterleavedModel> WRONG_IN_PREVIOUS_RELEASE =
+    private static final Set<InterleavedModel> WRONG_IN_0_4_0 =
             Set.of(InterleavedModel.SOFT_DELETE, InterleavedModel.DELETED_TARGETS, InterleavedModel.CASCADES);
 
     @Test
@@ -47,7 +47,9 @@ class InterleavedIT {
         "SINGLE_NODE, BATCHES, 25",
         "SINGLE_NODE, REPEATABLE_READ, 10",
         "MIXED_RELEASES, PLAIN, 15",
-        "MIXED_RELEASES_AT_LEVEL_3, QUERY_CACHE, 5"
+        "MIXED_RELEASES, QUERY_CACHE, 5",
+        "BESIDE_0_4_0, PLAIN, 15",
+        "BESIDE_0_4_0_AT_LEVEL_3, QUERY_CACHE, 5"
     })
     @Tag("long")
     void eachMappingOnH2(Layout layout, Mode mode, int rounds) throws Exception {
@@ -55,7 +57,12 @@ class InterleavedIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"CLIENTS, PLAIN, 10", "SINGLE_NODE, REPEATABLE_READ, 10", "MIXED_RELEASES, BATCHES, 10"})
+    @CsvSource({
+        "CLIENTS, PLAIN, 10",
+        "SINGLE_NODE, REPEATABLE_READ, 10",
+        "MIXED_RELEASES, BATCHES, 10",
+        "BESIDE_0_4_0, BATCHES, 10"
+    })
     @Tag("long")
     void eachMappingOnPostgresql(Layout layout, Mode mode, int rounds, @TempDir Path directory) throws Exception {
         try (PostgresqlServer server = new PostgresqlServer(directory)) {
@@ -70,7 +77,7 @@ class InterleavedIT {
                 deployment.withAsyncUnlocks();
             }
             assertAll(InterleavedModel.selected()
-                    .filter(model -> !layout.isMixed() || !WRONG_IN_PREVIOUS_RELEASE.contains(model))
+                    .filter(model -> !layout.isBeside040() || !WRONG_IN_0_4_0.contains(model))
                     .<Executable>map(model ->
                             () -> Interleavings.assertNoDifference(deployment, databases.get(), model, mode, rounds)));
         }

@@ -58,7 +58,7 @@ class MoveStressIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SINGLE_NODE", "MIXED_RELEASES_AT_LEVEL_3"})
+    @EnumSource(names = {"SINGLE_NODE", "BESIDE_0_4_0", "BESIDE_0_4_0_AT_LEVEL_3"})
     @Tag("long")
     void noCollectionIsStaleInTheOtherLayouts(Layout layout) throws Exception {
         noCollectionIsStale(layout);

@@ -41,6 +41,7 @@ class SmallClientIT {
     private static final String BACKEND = "io.concordcache:concord-raft-backend";
     private static final String PREVIOUS = ""; // the default of faults/previous
     private static final String LAST_WITH_GRPC_STREAMS = "0.3.0";
+    private static final String FIRST_WITH_LINK_STREAMS = "0.4.0";
     private static final String[] RESULTS = {"created Order[item=tea, count=2]", "order 17 is Order[item=tea, count=2]"
     };
 
@@ -226,6 +227,17 @@ class SmallClientIT {
     void runsWithAServerOfThePreviousRelease() throws Throwable {
         withServerOf(
                 PREVIOUS,
+                older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
+    }
+
+    @Test
+    @Tag("system")
+    @Tag("long")
+    void streamsWorkInBothDirectionsWithTheFirstReleaseThatHasThem() throws Throwable {
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(FIRST_WITH_LINK_STREAMS)), 0))
+                .contains(RESULTS);
+        withServerOf(
+                FIRST_WITH_LINK_STREAMS,
                 older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
     }
 
