@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
@@ -112,6 +113,7 @@ final class ClusterRoutes {
         StoreMetrics metrics = store.metrics();
         StoreMetrics.MemberMetrics own = metrics.member();
         ShardMetrics.Kind shard = metrics.sharding().kind();
+        Map<String, String> releases = ConcordRelease.ofMembers(store.admin(), status);
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         for (MemberStatus member : status.members()) {
             StoreMetrics.LeasedClients clients = member.clients();
@@ -156,7 +158,9 @@ final class ClusterRoutes {
                     "warning",
                     member.warning(),
                     "problem",
-                    member.problem()));
+                    member.problem(),
+                    "release",
+                    releases.get(member.member().id())));
         }
         boolean isLevelKnown = status.knowsFeatureLevel();
         return AdminResponse.json(Json.object(

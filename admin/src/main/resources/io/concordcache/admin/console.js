@@ -289,6 +289,7 @@ function memberRow(member) {
   }
   return row(
     element('td', member.id), element('td', member.address, 'wide'), element('td', member.role, 'role-' + member.role),
+    element('td', member.release || 'unknown', 'wide'),
     element('td', count(isSilent || member.term < 0 ? null : member.term), 'number wide'), element('td', count(member.appliedIndex), 'number'),
     element('td', count(member.lastIndex), 'number wide'), element('td', count(isSilent ? null : member.entries), 'number'),
     memoryCell(member.memory),
@@ -696,10 +697,16 @@ async function lookAtHealth() {
 /** Whether the last poll found that caches can be listed, which needs a quorum of the home shard. */
 let listsCaches = true;
 
+function describeFeatureLevel(status) {
+  const off = status.featuresOff.length ? ' Off until the upgrade is finalized: ' + status.featuresOff.join(', ') + '.' : '';
+  return 'The feature level is ' + (status.featureLevel ?? 'unknown') + '.' + off;
+}
+
 function showStatus(health, status) {
   $('cluster').textContent = status.cluster + (status.self ? ' at ' + status.self : '');
   document.title = 'Concord ' + status.cluster;
   fill($('member-rows'), status.members, memberRow);
+  $('feature-level').textContent = describeFeatureLevel(status);
   fill($('client-rows'), status.members, clientRow);
   fill($('region-rows'), status.regions, regionRow);
   $('regions').hidden = status.regions.length === 0;

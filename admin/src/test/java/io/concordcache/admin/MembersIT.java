@@ -10,6 +10,7 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -129,6 +130,7 @@ class MembersIT {
         assertThat(call(0, "POST", "v1/upgrade/finalize", "{}").body())
                 .contains("\"featureLevel\":" + FeatureLevel.LATEST);
         assertThat(json(0, "v1/status").get("featuresOff").getAsJsonArray()).isEmpty();
+        assertThat(call(0, "GET", "v1/status", "").body()).contains("\"release\":\"" + ConcordRelease.VERSION + "\"");
     }
 
     private String leaderAt(int at) throws Exception {

@@ -3,6 +3,7 @@ package io.concordcache.faults;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.store.ConcordRelease;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -194,6 +195,7 @@ final class RollingUpgradeRun {
         lead(first);
         step(first + " leads members of the previous release");
         checkEarlyFinalize();
+        checkReleases(first, last);
         if (QUICK) {
             exchangeBackups();
         } else {
@@ -274,6 +276,26 @@ final class RollingUpgradeRun {
                 wrong("the refusal does not name the remedy: " + said);
             }
         }
+    }
+
+    /** The status works beside older members, also through one, and does not take them for upgraded. */
+    private void checkReleases(String onlyUpgraded, String older) {
+        String upgraded =
+                ConcordRelease.VERSION + " (" + nodes.member(onlyUpgraded).name() + ")";
+        String status = statusAt(onlyUpgraded);
+        if (!status.contains(upgraded)) {
+            wrong("the status lacks '" + upgraded + "': " + status);
+        }
+        status = statusAt(older);
+        if (status.replace(upgraded, "").contains(ConcordRelease.VERSION + " (")) {
+            wrong("the status names this release for an older member: " + status);
+        }
+    }
+
+    private String statusAt(String id) {
+        List<String> line = commandLine("current", "status");
+        line.set(line.indexOf(servers()), nodes.member(id).address());
+        return Commands.run(line);
     }
 
     /** A member of the previous release may refuse to start, or start and fail; it must not serve. */

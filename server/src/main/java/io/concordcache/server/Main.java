@@ -4,6 +4,7 @@ import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.raft.backup.BackupException;
 import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Command;
         name = "concord",
         description = "A strongly consistent cache: the server, and the commands that administer a cluster.",
         mixinStandardHelpOptions = true,
-        version = "concord 0.6.0",
+        version = "concord " + ConcordRelease.VERSION,
         scope = CommandLine.ScopeType.INHERIT,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -25,7 +28,8 @@ import picocli.CommandLine.Command;
             "On the home shard's servers it shows all shards, and exits with 1 if any has no leader.",
             "The second table shows each member's clients. Local hits came from their near caches, remote reads from the"
                     + " member. Unacknowledged invalidations delay writes.",
-            "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
+            "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit.",
+            "releases: unknown if the member does not respond, or if it or the reporting member runs 0.5.0 or older."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
@@ -101,21 +105,29 @@ final class StatusCommand extends SingleServerCommand {
     }
 
     private Report report(AdminClient server, ClusterStatus status) {
+        Map<String, String> releases = ConcordRelease.ofMembers(server.admin(), status);
         return new Report(
-                status.members().stream().map(this::row).toList(),
+                status.members().stream().map(member -> row(member, releases)).toList(),
                 status.members().stream().map(ClientColumns::table).toList(),
                 RecordPrinter.row(
-                        "cluster-id", status.id(),
-                        "feature-level", featureLevel(status, target.output()),
-                        "features-off", featuresOff(status),
-                        "memory-warning", status.memoryWarning(),
-                        "reported-by", server.member().name()),
+                        "cluster-id",
+                        status.id(),
+                        "feature-level",
+                        featureLevel(status, target.output()),
+                        "features-off",
+                        featuresOff(status),
+                        "memory-warning",
+                        status.memoryWarning(),
+                        "reported-by",
+                        server.member().name(),
+                        "releases",
+                        describeReleases(status, releases)),
                 status.leader() == null
                         ? String.valueOf(Health.of(status, null, null).lastError())
                         : null);
     }
 
-    private Map<String, @Nullable Object> row(MemberStatus member) {
+    private Map<String, @Nullable Object> row(MemberStatus member, Map<String, String> releases) {
         Map<String, @Nullable Object> row = RecordPrinter.row(
                 "member", member.member().name(),
                 "address", member.member().address(),
@@ -131,6 +143,7 @@ final class StatusCommand extends SingleServerCommand {
             row.putAll(MemoryColumns.json(member.memory()));
             row.put("warning", member.warning());
             row.put("problem", member.problem());
+            row.put("release", releases.get(member.member().id()));
         } else {
             row.putAll(MemoryColumns.table(member.memory()));
             row.put("problem", member.problem() == null ? member.warning() : member.problem());
@@ -156,6 +169,18 @@ final class StatusCommand extends SingleServerCommand {
             output.printBlankLine();
             output.printRecords(report.clients, "clients unknown", report.summary);
         }
+    }
+
+    /** Groups the members by release, such as {@code 0.6.0 (a, b), unknown (c)}. */
+    private static String describeReleases(ClusterStatus status, Map<String, String> releases) {
+        Map<String, String> names = new TreeMap<>();
+        for (MemberStatus each : status.members()) {
+            Member member = each.member();
+            names.merge(releases.getOrDefault(member.id(), "unknown"), member.name(), (a, b) -> a + ", " + b);
+        }
+        return names.entrySet().stream()
+                .map(release -> release.getKey() + " (" + release.getValue() + ")")
+                .collect(Collectors.joining(", "));
     }
 
     private static @Nullable Object featureLevel(ClusterStatus status, RecordPrinter output) {

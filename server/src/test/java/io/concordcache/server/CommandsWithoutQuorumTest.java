@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -37,6 +38,10 @@ class CommandsWithoutQuorumTest {
             assertThat(run("status --servers " + cluster.members().get(1).address()))
                     .isZero();
             assertThat(out.toString()).containsPattern("reported-by +m2");
+            await().untilAsserted(() -> {
+                assertThat(run("status" + all)).isZero();
+                assertThat(out.toString()).contains(ConcordRelease.VERSION + " (m1, m2, m3)");
+            });
             assertThat(run("cache create orders" + all)).isZero();
             assertThat(run("members recover --yes" + all)).isEqualTo(1);
             await().until(() -> cluster.store("m3").cache("orders") != null);
@@ -45,6 +50,7 @@ class CommandsWithoutQuorumTest {
 
             await().atMost(Duration.ofSeconds(30)).until(() -> run("status" + all) == 1);
             assertThat(out.toString()).containsPattern("m1 .* unreachable").containsPattern("reported-by +m3");
+            assertThat(out.toString()).contains(ConcordRelease.VERSION + " (m3), unknown (m1, m2)");
             assertThat(err.toString()).startsWith("concord: no leader is known").hasLineCount(1);
             assertThat(run("members list" + all)).isZero();
             assertThat(run("snapshot m3" + all)).as("%s", err).isZero();

@@ -6,6 +6,7 @@ import io.concordcache.raft.link.NotSentException;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -16,6 +17,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards a client's administrative requests to a member. */
-final class ClientAdmin implements ClusterAdmin {
+final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(80);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -57,6 +59,17 @@ final class ClientAdmin implements ClusterAdmin {
             return status.status();
         }
         throw new StoreUnavailableException("a member sent an unexpected response");
+    }
+
+    @Override
+    public Map<String, String> releases(List<String> ids) {
+        try {
+            return servers.send(new Request.Releases(ids), operationTimeout) instanceof Response.Releases known
+                    ? known.versions()
+                    : Map.of();
+        } catch (StoreException e) {
+            return Map.of(); // an older member, or one that has just failed
+        }
     }
 
     @Override

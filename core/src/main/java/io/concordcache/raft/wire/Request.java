@@ -559,6 +559,18 @@ public sealed interface Request {
         }
     }
 
+    /** Requests the {@link Response.Releases} of a member, and of its peers with these ids. Releases up to 0.5.0 reject this. */
+    record Releases(List<String> ids) implements Request {
+        public Releases {
+            ids = List.copyOf(ids);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
     /** Requests a member's {@link Response.Usage}. */
     record Usage() implements Request {
         @Override

@@ -90,7 +90,8 @@ public final class RequestCodec {
         WATCH,
         READ_CHANGES,
         USAGE_REPORT,
-        USAGE
+        USAGE,
+        RELEASES
     }
 
     private RequestCodec() {}
@@ -197,6 +198,9 @@ public final class RequestCodec {
             UsageCodec.writeReport(out, report);
         } else if (request instanceof Request.Usage) {
             EnumCodec.write(out, RequestTag.USAGE);
+        } else if (request instanceof Request.Releases releases) {
+            EnumCodec.write(out, RequestTag.RELEASES);
+            writeList(out, releases.ids(), ByteWriter::writeString);
         } else if (request instanceof Request.Activity) {
             EnumCodec.write(out, RequestTag.ACTIVITY);
         } else if (request instanceof Request.Status status && status.wantsActivity()) {
@@ -381,6 +385,7 @@ public final class RequestCodec {
             case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
             case USAGE_REPORT -> UsageCodec.readReport(in);
             case USAGE -> new Request.Usage();
+            case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
             case ACTIVITY -> new Request.Activity();
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());

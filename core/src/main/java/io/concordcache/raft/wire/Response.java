@@ -369,6 +369,13 @@ public sealed interface Response {
     /** The reads of the responding member's process and clients. */
     record Usage(MemberUsage usage) implements Response {}
 
+    /** The versions of Concord that members run, by member id. */
+    record Releases(Map<String, String> versions) implements Response {
+        public Releases {
+            versions = Map.copyOf(versions);
+        }
+    }
+
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}
 

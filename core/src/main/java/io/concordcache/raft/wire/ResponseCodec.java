@@ -26,7 +26,9 @@ import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,8 @@ public final class ResponseCodec {
         HISTORY,
         CHANGE_PAGE,
         WATCHED,
-        USAGE
+        USAGE,
+        RELEASES
     }
 
     private ResponseCodec() {}
@@ -254,6 +257,12 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Usage usage) {
             EnumCodec.write(out, ResponseTag.USAGE);
             UsageCodec.writeUsage(out, usage.usage());
+        } else if (response instanceof Response.Releases releases) {
+            EnumCodec.write(out, ResponseTag.RELEASES);
+            writeList(out, List.copyOf(new TreeMap<>(releases.versions()).entrySet()), (to, version) -> {
+                to.writeString(version.getKey());
+                to.writeString(version.getValue());
+            });
         } else if (response instanceof Response.Activity activity) {
             EnumCodec.write(out, ResponseTag.ACTIVITY);
             ActivityCodec.write(out, activity);
@@ -389,6 +398,7 @@ public final class ResponseCodec {
                     return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
                 });
             case USAGE -> new Response.Usage(UsageCodec.readUsage(in));
+            case RELEASES -> readReleases(in);
             case ACTIVITY -> ActivityCodec.read(in);
             case MEMORY ->
                 new Response.Memory(
@@ -686,5 +696,13 @@ public final class ResponseCodec {
             list.add(reader.apply(in));
         }
         return list;
+    }
+
+    private static Response.Releases readReleases(ByteReader in) {
+        Map<String, String> versions = new TreeMap<>();
+        for (int left = in.readCount(); left > 0; left--) {
+            versions.put(in.readString(), in.readString());
+        }
+        return new Response.Releases(versions);
     }
 }

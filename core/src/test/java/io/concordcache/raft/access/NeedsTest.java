@@ -172,6 +172,7 @@ class NeedsTest {
         all.put(new Request.ReadChanges(7, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null), List.of("member"));
         all.put(new Request.Progress(7, 12, 1000), List.of("any"));
         all.put(new Request.Status(), List.of("any"));
+        all.put(new Request.Releases(List.of("m")), List.of("any"));
         all.put(new Request.AddMember(member), List.of("cluster"));
         all.put(new Request.RemoveMember("a"), List.of("cluster"));
         all.put(new Request.Transfer("a"), List.of("cluster"));

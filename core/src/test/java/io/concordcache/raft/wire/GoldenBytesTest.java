@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code messages.txt} was written by 0.1.0. {@code messages-0.2.0.txt} holds the samples of {@link RpcCodecTest},
  * encoded by commit 09af6111, each request also with a trace context. Both releases write the same log entries and
  * snapshots. {@code messages-0.3.0.txt} and the log entries and snapshots of level 2 hold the bytes of commit e16e0ba6;
- * {@code messages-0.4.0.txt} and those of level 3 hold the bytes of commit 740286a3.
+ * {@code messages-0.4.0.txt} and those of level 3 hold the bytes of commit 740286a3; {@code messages-0.5.0.txt} and those
+ * of level 4 the bytes of commit ca1264cb.
  */
 class GoldenBytesTest {
     static final List<String> SNAPSHOTS = List.of(
@@ -164,7 +165,8 @@ class GoldenBytesTest {
                         messages(kind),
                         messages(kind, "messages-0.3.0.txt"),
                         messages(kind, "messages-0.4.0.txt"),
-                        messages(kind, "messages-0.5.0.txt"))
+                        messages(kind, "messages-0.5.0.txt"),
+                        messages(kind, "messages-0.6.0.txt"))
                 .flatMap(List::stream)
                 .toList();
     }

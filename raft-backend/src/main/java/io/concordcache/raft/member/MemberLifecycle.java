@@ -18,6 +18,7 @@ import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
@@ -170,8 +171,10 @@ final class MemberLifecycle implements ExitHook.Task {
                         + " (durability memory)" + describeTemporaryFiles()
                 : "data in " + components.directory.path() + " (durability "
                         + components.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
+        String release = "; release " + ConcordRelease.VERSION + ", feature level " + components.replica.level();
         if (components.cluster == null) {
-            components.log.started("cluster '" + components.settings.clusterName() + "', single node", null, data);
+            components.log.started(
+                    "cluster '" + components.settings.clusterName() + "', single node", null, data + release);
             return;
         }
         String who = "member " + components.cluster.self() + " of cluster '" + components.settings.clusterName() + "'";
@@ -184,7 +187,7 @@ final class MemberLifecycle implements ExitHook.Task {
                 who,
                 leads,
                 "members " + components.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
-                        + data);
+                        + data + release);
     }
 
     /**

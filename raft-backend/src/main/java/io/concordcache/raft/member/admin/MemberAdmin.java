@@ -18,6 +18,7 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
@@ -31,6 +32,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Administers the cluster from this member, for local and remote callers. Thread-safe. */
-public final class MemberAdmin implements ClusterAdmin, MemberUsage.Source {
+public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
@@ -141,6 +143,29 @@ public final class MemberAdmin implements ClusterAdmin, MemberUsage.Source {
                 : answers;
         return activity.addTo(new ClusterStatus(
                 settings.clusterName(), leader, term, members, own.clusterId().text(), levels.level()));
+    }
+
+    @Override
+    public Map<String, String> releases(List<String> ids) {
+        String self = cluster.self().id();
+        List<Member> all = monitor.probeResponse(null).all();
+        List<CompletableFuture<Map<String, String>>> asked = (all.isEmpty() ? cluster.members() : all)
+                .stream()
+                        .filter(member ->
+                                ids.contains(member.id()) && !member.id().equals(self))
+                        .map(this::releaseOf)
+                        .toList();
+        Map<String, String> versions = new HashMap<>(Map.of(self, ConcordRelease.VERSION));
+        asked.forEach(answer -> versions.putAll(answer.join()));
+        return versions;
+    }
+
+    /** Names no ids, so that the member asks no other. */
+    private CompletableFuture<Map<String, String>> releaseOf(Member member) {
+        return channels.call(member, new Request.Releases(List.of()), ActivityCollector.CALL_TIMEOUT)
+                .<Map<String, String>>handle((response, failure) ->
+                        response instanceof Response.Releases known ? known.versions() : Map.of())
+                .completeOnTimeout(Map.of(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Presents a single node as a cluster of one. Reports status and raises the feature level, but rejects cluster
  * operations.
  */
-public final class SingleNodeAdmin implements ClusterAdmin, MemberUsage.Source {
+public final class SingleNodeAdmin implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source {
     private final CacheStore store;
     private final FeatureLevelUpgrader levels;
     private final MemberStatusReporter reporter;
@@ -61,6 +62,11 @@ public final class SingleNodeAdmin implements ClusterAdmin, MemberUsage.Source {
                 null,
                 MemberMeters.regions(metrics.caches()));
         return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
+    }
+
+    @Override
+    public Map<String, String> releases(List<String> ids) {
+        return Map.of(Objects.requireNonNull(store.metrics().member()).id(), ConcordRelease.VERSION);
     }
 
     @Override

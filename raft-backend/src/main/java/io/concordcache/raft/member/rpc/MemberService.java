@@ -178,6 +178,9 @@ public final class MemberService implements RpcService.Handler {
         if (request instanceof Request.PreviewRemoval removal) {
             return admin.previewRemoval(removal.id());
         }
+        if (request instanceof Request.Releases asked) {
+            return new Response.Releases(admin.releases(asked.ids()));
+        }
         if (request instanceof Request.Status asked) {
             ClusterStatus status = admin.status();
             if (!asked.wantsActivity()) {

@@ -23,6 +23,7 @@ final class ClientDetector {
             hasProbed = true; // a command probes once, an idle client periodically
         } else if (!actsAsClient
                 && !(request instanceof Request.Status
+                        || request instanceof Request.Releases
                         || request instanceof Request.Relay
                         || request instanceof Request.WatchHistory
                         || request instanceof Request.Shard)) {
