@@ -204,7 +204,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- the start script would put the jars of an earlier version on the class path -->
+            <!-- the jars of an earlier build would become part of this one -->
             <id>remove-old-libraries</id>
             <phase>prepare-package</phase>
             <goals>
@@ -259,6 +259,14 @@
               <target>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar"
                       todir="${project.build.directory}/concord/lib"/>
+                <!-- bin/concord ignores other versions of these jars -->
+                <pathconvert property="own.jars" pathsep=" ">
+                  <sort>
+                    <fileset dir="${project.build.directory}/concord/lib" includes="*.jar"/>
+                  </sort>
+                  <flattenmapper/>
+                </pathconvert>
+                <echo file="${project.build.directory}/concord/lib/jars.list" message="${own.jars}"/>
                 <copy todir="${project.build.directory}/concord">
                   <fileset dir="${project.basedir}/src/main/dist"/>
                   <fileset dir="${maven.multiModuleProjectDirectory}" includes="LICENSE,NOTICE"/>

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.server.runbook.Covers;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -191,6 +194,63 @@ class ServerProcessIT {
         assertThat(home.resolve("lib").resolve(version.out().strip().replace(" ", "-server-") + ".jar"))
                 .as("the jar of the version that it reports")
                 .exists();
+    }
+
+    /** Returns the installation. */
+    private Path installOverThePreviousRelease() throws Exception {
+        Process build = new ProcessBuilder("../faults/previous")
+                .redirectErrorStream(true)
+                .start();
+        List<String> output = build.inputReader().lines().toList();
+        assertThat(build.waitFor()).as("%s", output).isZero();
+        Path home = installCopy();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(output.get(output.size() - 1), "lib"))) {
+            for (Path jar : jars) {
+                Files.copy(jar, home.resolve("lib").resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        return home;
+    }
+
+    @Test
+    @Tag("system")
+    void aReleaseThatIsCopiedOverAnotherRunsAndNamesItself() throws Exception {
+        installOverThePreviousRelease();
+        String address = "127.0.0.1:" + freePorts(1).get(0);
+        startServer("a", "a=" + address);
+        Process server = servers.get("a");
+        assertThat(server.inputReader().readLine()).startsWith("serving");
+
+        assertThat(run("status --output json --servers " + address).out())
+                .contains("\"release\": \"" + ConcordRelease.VERSION + "\"");
+        assertThat(server.errorReader().readLine()).contains("ignoring other versions", "concord-server-");
+        assertThat(server.errorReader()
+                        .lines()
+                        .filter(line -> line.contains("Concord started"))
+                        .findFirst()
+                        .orElseThrow())
+                .endsWith("release " + ConcordRelease.VERSION + ", feature level " + FeatureLevel.LATEST);
+    }
+
+    @Test
+    @Tag("system")
+    void theClassPathOfTheWindowsScriptPrefersItsOwnRelease() throws Exception {
+        Path home = installOverThePreviousRelease();
+        String classPath = Files.readString(home.resolve("bin/concord.cmd"))
+                .replaceAll("(?s).* -cp \"([^\"]+)\".*", "$1")
+                .replace("%_lib%\\", home + "/lib/")
+                .replace(";", File.pathSeparator);
+        assertThat(classPath).startsWith(home + "/lib/concord-server-" + ConcordRelease.VERSION + ".jar");
+
+        Process process = new ProcessBuilder(
+                        Jvm.command("-verbose:class", "-cp", classPath, Main.class.getName(), "--version"))
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(process.inputReader().lines().filter(line -> line.contains("/lib/concord-")))
+                .anyMatch(line -> line.contains("concord-core-"))
+                .allMatch(line -> line.endsWith(ConcordRelease.VERSION + ".jar"));
+        assertThat(process.waitFor()).isZero();
     }
 
     @Test

@@ -184,6 +184,44 @@ class StartScriptTest {
                 .resolve("concord"));
     }
 
+    /** Installs a release's jars beside others, and returns the file names on the class path. */
+    private List<String> classPath(String listed, String present) throws Exception {
+        Files.delete(home.resolve("lib/a.jar"));
+        Files.delete(home.resolve("lib/b.jar"));
+        Files.writeString(home.resolve("lib/jars.list"), listed);
+        for (String jar : present.split(" ", -1)) {
+            Files.createFile(home.resolve("lib").resolve(jar));
+        }
+        String said = said(start("-Xshare:auto", List.of())).replace(home + "/lib/", "");
+        return List.of(said.replaceAll("(?s).*-cp (\\S+) .*", "$1").split(":", -1));
+    }
+
+    @Test
+    void olderAndNewerVersionsOfItsJarsAreIgnored() throws Exception {
+        String own = "concord-core-0.6.0.jar slf4j-jdk14-2.1.jar";
+        assertThat(classPath(own, own + " concord-core-0.5.0.jar concord-core-0.10.0.jar slf4j-jdk14-2.0-rc1.jar"))
+                .containsExactly("concord-core-0.6.0.jar", "slf4j-jdk14-2.1.jar");
+    }
+
+    @Test
+    void addedJarsFollowItsOwn() throws Exception {
+        assertThat(classPath("gson-2.jar", "exporter.jar gson-2.jar gson-extras-1.jar"))
+                .containsExactly("gson-2.jar", "exporter.jar", "gson-extras-1.jar");
+    }
+
+    @Test
+    void aReplacedJarIsLoaded() throws Exception {
+        assertThat(classPath("gson-2.jar", "gson-3.jar")).containsExactly("gson-3.jar");
+    }
+
+    @Test
+    void anAddedOpenTelemetrySdkGetsTheApiOfItsVersion() throws Exception {
+        String own = "opentelemetry-api-1.3.jar";
+        assertThat(classPath(
+                        own, own + " opentelemetry-api-1.1.jar opentelemetry-api-1.2.jar opentelemetry-sdk-1.2.jar"))
+                .containsExactly("opentelemetry-api-1.2.jar", "opentelemetry-sdk-1.2.jar", own);
+    }
+
     @Test
     void aCopyOutsideTheInstallationExplainsTheFailure() throws Exception {
         launcher = allow(Files.copy(SCRIPT, own.resolve("concord")), "rwxr-xr-x");
