@@ -84,6 +84,14 @@ public final class CacheMethods implements AutoCloseable {
         var unused = shared.transactions().join();
     }
 
+    /**
+     * Runs code that may begin and commit a transaction, and returns its result. If its exception shows that the database may still commit, the
+     * transaction's keys stay uncached for about a minute. JTA may report such a transaction as rolled back, or as committed.
+     */
+    public @Nullable Object observeCommit(Invocation transactional) throws Exception {
+        return shared.transactions().observeCommit(transactional);
+    }
+
     private PreparedMethod<?> prepared(Method method, Class<?> type) {
         Map<Method, PreparedMethod<?>> ofType = prepared.get(type);
         PreparedMethod<?> found = ofType == null ? null : ofType.get(method);

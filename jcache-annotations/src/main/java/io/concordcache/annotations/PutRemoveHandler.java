@@ -254,6 +254,9 @@ final class PutRemoveHandler<A extends Annotation> {
             call.enter();
             try {
                 return invocation.proceed();
+            } catch (Exception e) {
+                call.afterFailure(e);
+                throw e;
             } finally {
                 call.exit();
             }

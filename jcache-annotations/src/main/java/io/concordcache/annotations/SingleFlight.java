@@ -1,7 +1,9 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
+import io.concordcache.transactions.SharedResult;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Objects;
@@ -76,8 +78,15 @@ final class SingleFlight {
                 Object computed = other.result().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
                 // Prefer the cached value, which is what a later caller would get.
                 Object cached = loader.lookUp();
-                if (cached != null || other.load().isCurrent()) {
-                    return cached == null ? computed : cached;
+                if (cached != null) {
+                    return cached;
+                }
+                if (other.load().isCurrent()) {
+                    if (!(computed instanceof SharedResult shared)) {
+                        return null;
+                    }
+                    Object copy = shared.copy();
+                    return copy == null ? loader.compute() : copy;
                 }
             } catch (TimeoutException e) {
                 return loader.compute();
@@ -99,6 +108,7 @@ final class SingleFlight {
 
     private @Nullable Object lead(FlightKey id, Flight<Loader> mine, ComputeOnce once) throws Exception {
         try {
+            CacheAccess access = CacheAccess.of(id.cache);
             // A computation that finished since this call's miss may have cached its result.
             Object found = mine.load().lookUp();
             if (found == null) {
@@ -106,7 +116,7 @@ final class SingleFlight {
                         ? ClusterComputeLock.compute(id.cache, id.key, once, mine.load())
                         : mine.load().compute();
             }
-            mine.complete(found, null);
+            mine.complete(mine.share(found, access), null);
             return found;
         } catch (Throwable e) {
             mine.complete(null, isCausedByInterrupt(e) ? new AbandonedException() : e);
@@ -135,6 +145,7 @@ final class SingleFlight {
 
     /** @param waits the number of flights this call has waited for without a usable result */
     private CompletionStage<?> runStage(FlightKey id, ComputeOnce once, Loader loader, int waits) throws Exception {
+        CacheAccess access = CacheAccess.of(id.cache);
         Flight<Loader> mine = flights.newFlight(id, loader);
         Flight<Loader> other = mine.register();
         if (other != null) {
@@ -159,7 +170,7 @@ final class SingleFlight {
             mine.detachThread();
         }
         return Objects.<CompletionStage<?>>requireNonNullElse(stage, CompletableFuture.completedFuture(null))
-                .whenComplete((value, failure) -> mine.complete(value, failure))
+                .whenComplete((value, failure) -> mine.complete(mine.share(value, access), failure))
                 .thenApply(value -> value); // cancellation by the caller must not prevent the flight's completion
     }
 
@@ -181,7 +192,10 @@ final class SingleFlight {
                             }
                             boolean isAbandoned = AsyncCompletions.unwrapped(failure) instanceof AbandonedException;
                             return !isAbandoned && leader.load().hasBegun()
-                                    ? leader.result().copy()
+                                    ? leader.result()
+                                            .<@Nullable Object>thenApply(result -> result instanceof SharedResult shared
+                                                    ? shared.copyOrOriginal()
+                                                    : null)
                                     : runStage(id, once, loader, waits + 1);
                         }),
                         follower::resume)

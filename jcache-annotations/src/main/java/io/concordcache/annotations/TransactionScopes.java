@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.AnnotatedCall;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
@@ -73,12 +74,29 @@ final class TransactionScopes {
             });
             if (isRegistered) {
                 transactions().beforeCommit(() -> coordinator.beforeCommit(scope, null));
+                transactions().afterUnknownOutcome(() -> coordinator.afterUnknownOutcome(scope));
             }
             return scope;
         } finally {
             if (!isRegistered) {
                 complete(current, scope, false); // for example, it can only roll back
             }
+        }
+    }
+
+    /** See {@link CacheMethods#observeCommit}. */
+    @Nullable
+    Object observeCommit(Invocation transactional) throws Exception {
+        AnnotatedCall call =
+                new AnnotatedCall(coordinator, null, changes -> {}); // without changes, it needs no completion
+        call.enter();
+        try {
+            return transactional.proceed();
+        } catch (Exception e) {
+            call.afterFailure(e);
+            throw e;
+        } finally {
+            call.exit();
         }
     }
 

@@ -38,4 +38,10 @@ public interface Transactions {
      * methods that have called that transaction. The default does nothing.
      */
     default void beforeCommit(Runnable action) {}
+
+    /**
+     * Registers an action to run if the calling thread's transaction ends with an unknown outcome, before or after those of
+     * {@link #afterCompletion}. It keeps the transaction's keys uncached for about a minute, in case the database commits late. The default does nothing.
+     */
+    default void afterUnknownOutcome(Runnable action) {}
 }

@@ -7,12 +7,17 @@ import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +44,40 @@ public final class AnnotationSupport {
         return open.binding;
     }
 
+    /** Like {@link EntryCodec#copyKey}; returns the key itself unless the cache is open. */
+    public static Object copyKey(ConcordCacheManager manager, String cacheName, Object key) {
+        CacheComponents<?, ?> cache = manager.openCache(cacheName);
+        return cache == null ? key : cache.binding.copyKey(key);
+    }
+
     private ConcordCacheManager manager() {
         return cache.getCacheManager().unwrap(ConcordCacheManager.class);
     }
 
     public boolean holdsMethodResults() {
         return manager().declaredTypes(cache.getName()).contains(METHOD_RESULTS);
+    }
+
+    /** Returns whether an annotated method may store objects of this class. */
+    public boolean isResultClass(Class<?> type) {
+        return manager().declaredTypes(cache.getName()).stream()
+                .map(declared -> declared instanceof ParameterizedType generic ? generic.getRawType() : declared)
+                .anyMatch(raw -> !(raw instanceof Class<?> plain)
+                        || MethodType.methodType(plain).wrap().returnType().isAssignableFrom(type));
+    }
+
+    /** Returns the keys whose values match. Does not count as an access. */
+    public List<Bytes> keysWithValue(List<Bytes> keys, Predicate<Object> matches) {
+        List<@Nullable Entry> entries = open.client.getAll(keys);
+        List<Bytes> found = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Entry entry = entries.get(i);
+            Object value = entry == null ? null : open.binding.readValue(entry.value());
+            if (value != null && matches.test(value)) {
+                found.add(keys.get(i));
+            }
+        }
+        return found;
     }
 
     /** Returns whether the application has asked for the failures of the class filter, as tests do. */
@@ -75,11 +108,16 @@ public final class AnnotationSupport {
         return open.explicitLoads.beginLoadAt(key, stamp);
     }
 
-    /** Like {@link Load#prepare}, but the action does not call the cache writer. */
-    public BooleanSupplier prepareWithoutWriter(Object key, Object value, long stamp) {
+    /** Like {@link #beginLoadAt}, but the load does not call the cache writer. */
+    public Load<Object> beginReadThroughAt(Object key, long stamp) {
+        open.checkOpen();
         Bytes keyBytes = open.binding.key(key);
-        Bytes valueBytes = open.binding.value(value);
-        return () -> cache.storeLoaded(key, () -> open.loads.store(keyBytes, valueBytes, stamp));
+        return new Load<>(
+                value -> {
+                    Bytes valueBytes = open.binding.value(value);
+                    return () -> cache.storeLoaded(key, () -> open.loads.store(keyBytes, valueBytes, stamp));
+                },
+                () -> open.client.isAbsentSince(keyBytes, stamp));
     }
 
     /** Like {@link ConcordCache#get(Object, Function)}, but never runs this loader in the background. */
@@ -172,6 +210,15 @@ public final class AnnotationSupport {
             notifyOfClear();
         }
         return removed;
+    }
+
+    /** See {@link CacheUpdate#removeSelected}. */
+    public void removeSelected(CacheUpdate update, UnaryOperator<List<Bytes>> selection) {
+        cache.checkOpen();
+        long started = open.statistics.start();
+        int removed = cache.traced(
+                "removeAll", () -> open.events.awaitingListeners(null, () -> update.removeSelected(selection)));
+        open.statistics.removed(removed, started);
     }
 
     /** See {@link ClearListeners}. No soft lock covers what they clear, so a transaction repeats this at its end. */

@@ -3,9 +3,11 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.async.AsyncThreads;
 import io.concordcache.jcache.async.CallScheduler;
 import io.concordcache.jcache.async.CallScheduler.Call;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.WritePath.WriteResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command.Returning;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -56,8 +58,11 @@ final class AsyncOperations<K, V> {
     }
 
     CompletableFuture<@Nullable V> get(K key) {
-        return this.<@Nullable V>run(
-                "get", call -> call.<@Nullable V>read(cache.binding.canonicalKey(key), () -> read(call, key)));
+        return this.<@Nullable V>run("get", call -> {
+            Bytes id = cache.binding.canonicalKey(key);
+            K copy = cache.binding.copyKey(key);
+            return call.<@Nullable V>read(id, () -> read(call, copy));
+        });
     }
 
     private CompletableFuture<@Nullable V> read(Call call, K key) {
@@ -82,25 +87,40 @@ final class AsyncOperations<K, V> {
         return run("put", call -> {
             Bytes id = cache.binding.canonicalKey(key);
             Bytes stored = cache.binding.value(value);
+            K copy = cache.binding.copyKey(key);
+            Supplier<V> atCall = retain(value, stored);
             return call.write(id, stored.length(), () -> {
                 long started = cache.statistics.start();
-                return write(call, key, stored, () -> cache.writes.put(key, value, Returning.NOTHING))
+                return write(call, copy, stored, () -> cache.writes.put(copy, atCall.get(), Returning.NOTHING))
                         .thenAccept(written -> cache.facade.count(written, started));
             });
         });
     }
 
+    /** Returns the value as it is now, for the blocking path. Only a writer needs more of it than its bytes. */
+    private Supplier<V> retain(V value, Bytes stored) {
+        if (cache.writes.writesThrough()) {
+            V copy = cache.binding.copyValue(value);
+            return () -> copy;
+        }
+        return () -> EntryCodec.isImmutable(value)
+                ? value
+                : Objects.requireNonNullElse(cache.binding.readValue(stored), value);
+    }
+
     CompletableFuture<Boolean> remove(K key) {
-        return run(
-                "remove",
-                call -> call.write(cache.binding.canonicalKey(key), 0, () -> {
-                    long started = cache.statistics.start();
-                    return write(call, key, null, () -> cache.writes.remove(key, Returning.NOTHING))
-                            .thenApply(written -> {
-                                cache.statistics.removed(written.existed() ? 1 : 0, started);
-                                return written.existed();
-                            });
-                }));
+        return run("remove", call -> {
+            Bytes id = cache.binding.canonicalKey(key);
+            K copy = cache.binding.copyKey(key);
+            return call.write(id, 0, () -> {
+                long started = cache.statistics.start();
+                return write(call, copy, null, () -> cache.writes.remove(copy, Returning.NOTHING))
+                        .thenApply(written -> {
+                            cache.statistics.removed(written.existed() ? 1 : 0, started);
+                            return written.existed();
+                        });
+            });
+        });
     }
 
     /** @param value null to remove the entry */

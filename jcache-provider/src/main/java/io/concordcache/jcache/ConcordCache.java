@@ -647,7 +647,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     }
 
     /**
-     * Like {@link #put(Object, Object)}, but does not wait for the store. Do not modify the key or the value until the stage completes.
+     * Like {@link #put(Object, Object)}, but does not wait for the store. If serialization would lose some state of the key or the value,
+     * such as a transient field, do not modify them until the stage completes.
      *
      * <p>The asynchronous calls of this cache instance apply in call order for each key; a failed call does not stop later ones. Synchronous
      * calls do not wait for them. The stage completes on a thread of the cache manager, where dependent actions may block.

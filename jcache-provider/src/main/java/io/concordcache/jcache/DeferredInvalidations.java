@@ -69,7 +69,8 @@ public final class DeferredInvalidations {
      */
     public void invalidate(String cacheName, Object key) {
         int slot = slotOf(cacheName, Objects.requireNonNull(key, "the key is null"));
-        defer(cacheName, pending -> pending.add(key, slot));
+        Object copy = AnnotationSupport.copyKey(manager, cacheName, key);
+        defer(cacheName, pending -> pending.add(copy, slot));
     }
 
     /** Defers the removal of all entries. */

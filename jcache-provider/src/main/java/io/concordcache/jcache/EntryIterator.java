@@ -27,7 +27,11 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     /** The entry found by {@code hasNext}, which {@code next} must return even if it expires in between. */
     private Cache.@Nullable Entry<K, V> next;
 
-    private @Nullable K last;
+    private @Nullable Bytes nextKey;
+
+    /** The key to remove. The caller may have modified the object. */
+    private @Nullable Bytes last;
+
     private int chunkKeys = 1;
     private int largestValue = 1;
 
@@ -45,6 +49,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             } else {
                 Read read = takeUnexpired();
                 next = read == null ? null : read(read);
+                nextKey = read == null ? null : read.key();
             }
         }
         return next != null;
@@ -69,8 +74,15 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     /** Returns null if the entry was written by another version of its class. */
     private Cache.@Nullable Entry<K, V> read(Read read) {
         K key = cache.binding.findKey(read.key());
-        V value = key == null ? null : cache.reads.accessed(read.key(), read.entry());
-        return key == null || value == null ? null : new ConcordEntry<>(key, value);
+        if (key == null) {
+            return null;
+        }
+        V value = cache.reads.accessed(read.key(), read.entry());
+        if (value != null) {
+            return new ConcordEntry<>(key, value);
+        }
+        Bytes bytes = read.entry().value();
+        return cache.binding.hasUndeclaredType(bytes) ? new UndeclaredEntry<>(key, bytes, cache.binding) : null;
     }
 
     private void readAhead() {
@@ -113,17 +125,17 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
         Cache.Entry<K, V> entry = next;
         next = null;
         cache.statistics.read(1, 0, started);
-        last = entry.getKey();
+        last = nextKey;
         return entry;
     }
 
     @Override
     public void remove() {
-        K key = last;
+        Bytes key = last;
         if (key == null) {
             throw new IllegalStateException("next() has not been called, or remove() has already been called");
         }
         last = null;
-        cache.facade.remove(key);
+        cache.facade.remove(cache.binding.readKey(key));
     }
 }

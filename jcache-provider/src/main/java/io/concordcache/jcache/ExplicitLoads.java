@@ -36,8 +36,8 @@ final class ExplicitLoads<K, V> {
             Set<? extends K> keys, boolean replaceExistingValues, @Nullable CompletionListener completionListener) {
         cache.checkOpen();
         Objects.requireNonNull(keys, "the set of keys is null");
-        Set<K> copy = new HashSet<>(keys);
-        copy.forEach(key -> Objects.requireNonNull(key, "a key is null"));
+        Set<K> copy = new HashSet<>();
+        keys.forEach(key -> copy.add(cache.binding.copyKey(Objects.requireNonNull(key, "a key is null"))));
         Runnable load = replaceExistingValues ? () -> cache.loads.reload(copy) : () -> cache.loads.loadAbsent(copy);
         cache.async.loadAll(copy, load, failure -> report(failure, completionListener));
     }
@@ -83,7 +83,8 @@ final class ExplicitLoads<K, V> {
         return load(key, bytes, stamp, value -> cache.loads.replace(Map.of(bytes, value), stamp) > 0);
     }
 
-    private Load<V> load(K key, Bytes bytes, long stamp, Predicate<Bytes> withoutWriter) {
+    private Load<V> load(K given, Bytes bytes, long stamp, Predicate<Bytes> withoutWriter) {
+        K key = cache.writes.writesThrough() ? cache.binding.copyKey(given) : given; // otherwise the bytes are stored
         return new Load<>(
                 value -> {
                     Bytes stored = cache.binding.value(value);

@@ -5,15 +5,20 @@ import static io.concordcache.jcache.AsyncCallsTest.callInOrder;
 import static io.concordcache.jcache.AsyncCallsTest.result;
 import static io.concordcache.jcache.JCacheFixture.types;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
+import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -101,5 +106,24 @@ class AsyncOutageTest {
 
         assertThat(puts).allMatch(put -> failure(put) != null);
         assertThat(failure(puts.get(99))).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aDeferredInvalidationDoesNotKeepItsKey() {
+        open("1s", types());
+        Cache<Object, Object> lists = cache.getCacheManager().createCache("lists", new MutableConfiguration<>());
+        List<String> key = new ArrayList<>(List.of("k"));
+        lists.put(key, "old");
+        proxy.pause();
+        DeferredInvalidations deferred = cache.getCacheManager().unwrap(DeferredInvalidations.class);
+        deferred.invalidate("lists", "keeps the retries busy");
+        assertThat(failure(cache.getAsync("absent"))).isInstanceOf(CacheUnavailableException.class);
+
+        deferred.invalidate("lists", key);
+        key.clear();
+        proxy.resume();
+
+        await().until(() -> !deferred.hasPending());
+        assertThat(lists.get(new ArrayList<>(List.of("k")))).isNull();
     }
 }

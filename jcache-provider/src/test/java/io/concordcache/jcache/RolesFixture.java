@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 abstract class RolesFixture {
     private static final AtomicInteger COUNTER = new AtomicInteger();
+    private static final URI SINGLE_NODE = URI.create("concord:local?cluster.name=single&operation-timeout=2s");
     private static ConcordCachingProvider provider;
     private static List<CacheManager> members;
     private static CacheManager client;
@@ -96,16 +97,21 @@ abstract class RolesFixture {
 
     @SuppressWarnings("unchecked") // a class literal has no type arguments
     void open(Role role, ConcordConfiguration.Builder<String, Integer> configuration) {
-        URI single = URI.create("concord:local?cluster.name=single&operation-timeout=2s");
+
         String name = "cache-" + COUNTER.incrementAndGet();
-        CacheManager near = role == Role.SINGLE
-                ? provider.getCacheManager(single, null)
-                : role == Role.MEMBER ? members.get(0) : client;
+
         CacheManager far = role == Role.SINGLE
-                ? provider.getCacheManager(single, new ClassLoader(getClass().getClassLoader()) {})
+                ? provider.getCacheManager(
+                        SINGLE_NODE, new ClassLoader(getClass().getClassLoader()) {})
                 : members.get(1);
-        here = near.createCache(name, configuration.build()).unwrap(ConcordCache.class);
+        here = manager(role).createCache(name, configuration.build()).unwrap(ConcordCache.class);
         there = far.createCache(name, configuration.build()).unwrap(ConcordCache.class);
+    }
+
+    static CacheManager manager(Role role) {
+        return role == Role.SINGLE
+                ? provider.getCacheManager(SINGLE_NODE, null)
+                : role == Role.MEMBER ? members.get(0) : client;
     }
 
     /** Returns the cached value without loading. */

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * those keys before the first commit, and holds them until it completes. Confined to the calling thread.
  */
 public final class AnnotatedCall {
+    private static final System.Logger LOG = System.getLogger(AnnotatedCall.class.getName());
+
     /** What the adapter knows about the method. */
     public interface Description {
         /** Reports the keys that the call will change after the method, as far as they are known; null for all entries. */
@@ -33,6 +35,12 @@ public final class AnnotatedCall {
     private @Nullable ReadMark began;
     private boolean isRolledBack;
     private boolean hasSilentRollback;
+
+    /** Whether the method's last transaction has ended without a commit. */
+    private boolean hasFailedTransaction;
+
+    /** The method's last transaction, once its commit has begun. */
+    private @Nullable CacheTransaction committing;
 
     /** @param enclosing the transaction in which the method is called, or null */
     public AnnotatedCall(
@@ -74,6 +82,21 @@ public final class AnnotatedCall {
         coordinator.push(this);
     }
 
+    /** Call before {@link #exit} if the method throws. Leaves the keys locked if the database may still commit. Never fails. */
+    public void afterFailure(Throwable failure) {
+        boolean mayAutoCommit = enclosing == null && !hasFailedTransaction;
+        if ((committing == null && !mayAutoCommit)
+                || !DatabaseFailures.isOutcomeUnknown(failure)
+                || DatabaseFailures.isConnectFailure(failure)) {
+            return;
+        }
+        if (committing == null) {
+            afterUnknownOutcome();
+        } else {
+            coordinator.afterUnknownOutcome(committing);
+        }
+    }
+
     public void exit() {
         coordinator.pop();
         discards.forEach(Runnable::run);
@@ -98,16 +121,37 @@ public final class AnnotatedCall {
         return taken;
     }
 
+    void setCommitting(@Nullable CacheTransaction inner) {
+        committing = inner;
+    }
+
+    void afterUnknownOutcome() {
+        hasSilentRollback = true; // the method may catch the exception
+        CacheTransaction holder = enclosing == null ? ownTransaction() : enclosing;
+        BiConsumer<CacheTarget, @Nullable Object> lock = (target, key) -> {
+            if (holder.reserveResults(target, key) || enclosing == null) {
+                holder.markInDoubt();
+            }
+        };
+        earlyEvictions.forEach(eviction -> lock.accept(eviction.target(), eviction.key()));
+        try {
+            description.predictChanges(lock);
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "The keys of a call with an unknown outcome are not known", e);
+        }
+    }
+
     void afterBegin(CacheTransaction inner) {
-        earlyEvictions.removeIf(eviction -> eviction.target().hasDirectPuts());
+        hasFailedTransaction = false;
+
         for (TargetKey eviction : earlyEvictions) {
-            inner.reserve(eviction.target(), eviction.key());
+            inner.reserveResults(eviction.target(), eviction.key());
             recordEarlyEviction(inner, eviction.target(), eviction.key());
         }
         earlyEvictions.removeIf(eviction -> eviction.key() == null);
     }
 
-    /** A repeated eviction must not undo the method's own puts. */
+    /** A repeated eviction must not undo the method's own annotated or guarded puts. It spares other direct puts by itself. */
     void afterPut(CacheTarget target, Object key) {
         earlyEvictions.removeIf(eviction -> eviction.target().name().equals(target.name())
                 && (eviction.key() == null || eviction.key().equals(key)));
@@ -125,10 +169,10 @@ public final class AnnotatedCall {
         description.predictChanges((target, key) -> {
             if (isOwn) {
                 holder.adopt(inner, target);
-            } else if (target.hasDirectPuts()) {
+                holder.reserve(target, key);
+            } else if (!holder.reserveResults(target, key)) {
                 return; // the method may still fail, or read the entry
             }
-            holder.reserve(target, key);
             reserved.add(new TargetKey(target, key));
         });
         holder.renew();
@@ -136,6 +180,7 @@ public final class AnnotatedCall {
     }
 
     void afterRollback(@Nullable String name) {
+        hasFailedTransaction = true;
         if (description.owns(name)) {
             enclosing = null;
             isRolledBack = true;
@@ -144,6 +189,7 @@ public final class AnnotatedCall {
     }
 
     void afterSilentRollback() {
+        hasFailedTransaction = true;
         hasSilentRollback = true;
         var unused = ownTransaction();
     }

@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,9 @@ public interface CacheAccess {
         /** Removes a key, or all if it is null, until {@link #end}. Returns whether there was an entry. */
         boolean remove(@Nullable Object key);
 
+        /** Like {@link #remove} for all keys, but leaves the target's direct puts in place. */
+        void removeResults(CacheTarget target);
+
         /** Leaves the entry with this {@link CacheAccess#id} in place, unless it is removed again. */
         void keep(Object id);
 
@@ -67,6 +71,9 @@ public interface CacheAccess {
         /** Extends the lock if it would expire soon. */
         void renew();
 
+        /** Leaves the lock to expire, in place of {@link #end}. */
+        default void abandon() {}
+
         /** Removes the keys again, or stores their values. */
         void end(Consumer<RuntimeException> onRejectedValue);
     }
@@ -80,6 +87,26 @@ public interface CacheAccess {
 
     /** Returns an object that is equal for all keys of one entry. Throws if the cache cannot store the key. */
     Object id(Object key);
+
+    /** Returns a key that its caller can no longer modify, if the cache can copy it. Does not block. */
+    default Object copyKey(Object key) {
+        return key;
+    }
+
+    /** Returns the key as it was when it had this {@link #id}; null if it cannot be restored. Does not block. */
+    default @Nullable Object restoreKey(Object key, Object id) {
+        return key;
+    }
+
+    /** Returns whether several callers may get this object. True with other providers, which may store by reference. */
+    default boolean mayShare(Object value) {
+        return true;
+    }
+
+    /** Returns what gives each caller the value as it is now; null if a copy would differ from it. Does not block. */
+    default @Nullable Supplier<@Nullable Object> copies(Object value) {
+        return () -> value;
+    }
 
     /** Throws if the cache cannot store the value. */
     Snapshot snapshot(Object value);

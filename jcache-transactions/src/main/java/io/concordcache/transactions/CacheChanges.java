@@ -72,6 +72,9 @@ final class CacheChanges {
 
     private long loadedBytes;
 
+    /** Whether the whole cache is locked, although its direct puts were not removed. */
+    private boolean hasRemovedResults;
+
     CacheChanges(CacheTarget target, CacheAccess access, long began, PersistenceContexts contexts) {
         this.contexts = contexts;
         this.target = target;
@@ -90,12 +93,13 @@ final class CacheChanges {
     /** See {@link CacheTransaction#lookUp}. */
     CacheTransaction.@Nullable Lookup lookUp(Object key) {
         Object id = access.id(key);
+        keepIfPutDirectly(id, removals.get(id));
         Value own = values.get(id);
         Object found = null;
         if (own instanceof GuardedPut put) {
             found = put.value.toRead();
         } else if (own instanceof DeferredPut put) {
-            found = put.object;
+            found = PendingValue.copyForReader(put.object, access, contexts);
         } else if (own instanceof Loaded loaded) {
             found = loaded.ageMillis() < loaded.ttlMillis && loaded.isCurrent.getAsBoolean()
                     ? loaded.value.toRead()
@@ -116,19 +120,46 @@ final class CacheChanges {
     /** Returns whether the transaction could see an entry. */
     boolean evict(@Nullable Object key, Eviction kind, long sequence) {
         boolean wasWritten =
-                kind != Eviction.RESERVATION && access.writesThrough() && CacheTarget.removeWithWriter(access, key);
+                !kind.isReservation() && access.writesThrough() && CacheTarget.removeWithWriter(access, key);
         return remove(key, kind, sequence) || wasWritten;
+    }
+
+    /** Locks the whole cache, and removes all but its direct puts. */
+    void removeResults() {
+        values.values().removeIf(own -> own.value() != null);
+        if (!hasRemovedResults && !removals.containsKey(ALL)) {
+            hasRemovedResults = true;
+            update.removeResults(target);
+        }
+    }
+
+    /** Notices the direct puts of other threads. */
+    private void keepIfPutDirectly(Object id, @Nullable Removal removal) {
+        if (removal != null
+                && removal.key != null
+                && removal.kind == Eviction.PRECAUTION
+                && !values.containsKey(id)
+                && target.isDirectPut(access, id)) {
+            keepStored(id);
+        }
+    }
+
+    private void keepDirectPuts() {
+        if (target.hasDirectPuts()) {
+            removals.forEach(this::keepIfPutDirectly);
+        }
     }
 
     private boolean remove(@Nullable Object key, Eviction kind, long sequence) {
         Object id = key == null ? ALL : access.id(key);
         Removal before = removals.get(id);
+        target.forgetDirectPut(access, key);
         boolean hadValue = key == null ? !values.isEmpty() : values.remove(id) != null;
         if (key == null) {
             values.clear();
             removals.clear();
         }
-        boolean isReserved = before != null && before.kind == Eviction.RESERVATION && !hadValue;
+        boolean isReserved = before != null && before.kind.isReservation() && !hadValue;
         removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence)); // in case the store fails
         boolean existed = !isReserved && update.remove(key);
         removals.put(id, new Removal(key, kind, sequence));
@@ -154,7 +185,8 @@ final class CacheChanges {
     }
 
     void putAtCommit(Object key, Object value, long sequence) {
-        values.put(access.id(key), new DeferredPut(key, value, sequence));
+        target.recordDirectPut(access, key, value);
+        values.put(access.id(key), new DeferredPut(access.copyKey(key), value, sequence));
     }
 
     void recordStored(Object key) {
@@ -162,9 +194,13 @@ final class CacheChanges {
         if (removalOf(id) == null) {
             values.remove(id);
         } else {
-            values.put(id, new StoredPut());
-            update.keep(id);
+            keepStored(id);
         }
+    }
+
+    private void keepStored(Object id) {
+        values.put(id, new StoredPut());
+        update.keep(id);
     }
 
     /** Keeps a loaded value until the commit, unless it may predate the transaction's own writes. Returns whether it did. */
@@ -180,7 +216,7 @@ final class CacheChanges {
         if (load.sourceStamp() == 0 && removal == null) {
             // At the commit, it could overwrite any eviction since the load.
             loadedBytes += LOAD_OVERHEAD_BYTES;
-            unguardedKeys.add(load.key());
+            unguardedKeys.add(access.copyKey(load.key()));
             return store.test(value);
         }
         PendingValue pending = new PendingValue(value, PendingValue.Origin.LOAD, access, contexts);
@@ -227,6 +263,7 @@ final class CacheChanges {
     }
 
     void renew() {
+        keepDirectPuts();
         update.renew();
     }
 
@@ -234,23 +271,45 @@ final class CacheChanges {
         return unguardedKeys;
     }
 
+    boolean hasRemovals() {
+        return hasRemovedResults || !removals.isEmpty();
+    }
+
     /** Returns the removed keys; null stands for all. */
     List<@Nullable Object> removedKeys() {
         List<@Nullable Object> keys = new ArrayList<>();
-        (removals.containsKey(ALL) ? List.of(removals.get(ALL)) : removals.values())
-                .forEach(removal -> keys.add(removal.key));
+        (removals.containsKey(ALL) ? Map.of(ALL, removals.get(ALL)) : removals)
+                .forEach((id, removal) -> keys.add(removal.key == null ? null : access.restoreKey(removal.key, id)));
         return keys;
     }
 
     /** Releases the removed keys, after a commit with their new values. */
     void release(boolean isCommitted) {
-        if (removals.isEmpty()) {
+        if (!hasRemovals()) {
             return;
         }
+        keepDirectPuts();
         if (isCommitted) {
             values.forEach((id, own) -> optionally(() -> fill(id, own)));
         }
         update.end(this::warnOfRejection);
+    }
+
+    /** Leaves the lock to expire. Without one, removes the keys again. */
+    void abandon() {
+        if (update.hasLock()) {
+            update.abandon();
+        } else {
+            release(false);
+        }
+    }
+
+    /** Lets another transaction lock the keys that this one has released. */
+    void relockIn(CacheTransaction other) {
+        removedKeys().forEach(key -> other.reserveResults(target, key));
+        if (hasRemovedResults) {
+            other.reserveResults(target, null);
+        }
     }
 
     /** A load that follows the eviction of its key stays private: the flush may still have changed its row. */
@@ -277,7 +336,7 @@ final class CacheChanges {
         values.forEach((id, own) -> {
             if (own instanceof DeferredPut put) {
                 try {
-                    var unused = target.put(put.key, put.object);
+                    var unused = target.putDirect(put.key, put.object);
                 } catch (RuntimeException e) {
                     onFailure.accept(put.key, e);
                 }

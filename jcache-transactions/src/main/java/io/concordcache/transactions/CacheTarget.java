@@ -59,6 +59,9 @@ public abstract class CacheTarget {
     private final String name;
     private final AtomicBoolean hasWarned;
 
+    /** Null until the first direct put. */
+    private volatile @Nullable DirectPutTracker directPuts;
+
     /** @param hasWarned whether an uncacheable key or value was reported */
     protected CacheTarget(String name, AtomicBoolean hasWarned) {
         this.name = name;
@@ -74,9 +77,52 @@ public abstract class CacheTarget {
 
     protected abstract void invalidateLater(@Nullable Object key);
 
-    /** Returns whether the application puts values itself, which it may be unable to load again. They are not evicted as a precaution. */
-    protected boolean hasDirectPuts() {
+    final boolean hasDirectPuts() {
+        return directPuts != null;
+    }
+
+    final synchronized DirectPutTracker directPuts() {
+        DirectPutTracker puts = Objects.requireNonNullElseGet(directPuts, DirectPutTracker::new);
+        directPuts = puts;
+        return puts;
+    }
+
+    /** Precedes a put by the application itself, which may be unable to load the value again. It is not evicted as a precaution. */
+    public final void recordDirectPut(CacheAccess access, Object key, @Nullable Object value) {
+        DirectPutTracker puts = directPuts();
+        puts.add(ConcordAccessOrigins.hash(access, key));
+        if (value != null && !isNullValue(value)) {
+            puts.addValueClass(value.getClass());
+        }
+    }
+
+    /** Returns whether the object stands for null, which any method may return. */
+    protected boolean isNullValue(Object value) {
         return false;
+    }
+
+    /** Precedes a removal, or a change by an annotation. */
+    final void forgetDirectPut(CacheAccess access, @Nullable Object key) {
+        DirectPutTracker puts = directPuts;
+        if (puts != null && key == null) {
+            puts.clear();
+        } else if (puts != null && key != null) {
+            puts.remove(ConcordAccessOrigins.hash(access, key));
+        }
+    }
+
+    /** Returns whether the entry with this {@link CacheAccess#id} may have been put directly. */
+    final boolean isDirectPut(CacheAccess access, Object id) {
+        DirectPutTracker puts = directPuts;
+        return puts != null && ConcordAccessOrigins.isDirect(access, id, puts);
+    }
+
+    /** Like {@link #put}, by the application itself. */
+    public final boolean putDirect(Object key, Object value) {
+        return replace(key, access -> {
+            recordDirectPut(access, key, value);
+            return put(access, key, value);
+        });
     }
 
     protected OnUnstorable onUnstorable() {
@@ -130,6 +176,7 @@ public abstract class CacheTarget {
     /** Like {@link #replace}, but a value that is not {@linkplain #isCacheable cacheable} only goes to the writer. */
     public final boolean putResult(Object key, Object value, Predicate<CacheAccess> put) {
         return replace(key, access -> {
+            forgetDirectPut(access, key);
             if (isCacheable(access, key, value)) {
                 return put.test(access);
             }
@@ -191,7 +238,12 @@ public abstract class CacheTarget {
 
     /** Removes with the writer. Returns whether the key had an entry; false for all entries. */
     public final boolean remove(@Nullable Object key) {
-        return Objects.equals(change(key, access -> removeWithWriter(access, key)), true);
+        return Objects.equals(
+                change(key, access -> {
+                    forgetDirectPut(access, key);
+                    return removeWithWriter(access, key);
+                }),
+                true);
     }
 
     static boolean removeWithWriter(CacheAccess access, @Nullable Object key) {

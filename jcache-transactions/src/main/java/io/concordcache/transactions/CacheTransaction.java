@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -78,6 +79,10 @@ public final class CacheTransaction {
     private final CompletableFuture<Boolean> completed = new CompletableFuture<>();
     private volatile State state = State.ACTIVE;
     private volatile boolean isEmpty = true;
+    private boolean isInDoubt;
+
+    /** The changes that the end has unlocked. The exception of a commit may arrive after its status. */
+    private List<CacheChanges> released = List.of();
 
     /** @param snapshotAge how old the data of a load may be, if the transaction may have begun before the mark */
     CacheTransaction(ReadMark began, Duration snapshotAge, Mode mode, PersistenceContexts contexts) {
@@ -162,8 +167,42 @@ public final class CacheTransaction {
 
     /** Like {@link #evict} with {@link Eviction#RESERVATION}, but never fails: the change itself will. */
     public void reserve(CacheTarget target, @Nullable Object key) {
+        reserve(target, key, Eviction.RESERVATION);
+    }
+
+    /** Like {@link #reserve}, for a change that may never follow, so that direct puts stay. Returns false if nothing needs a lock. */
+    boolean reserveResults(CacheTarget target, @Nullable Object key) {
         try {
-            target.applyAnnotation(key, () -> evict(target, key, Eviction.RESERVATION), () -> reserve(target, null));
+            if (target.hasDirectPuts() && key == null) {
+                return Objects.equals(target.open(access -> locked(() -> removeResults(target, access))), true);
+            }
+            if (target.hasDirectPuts()
+                    && key != null
+                    && Objects.equals(target.open(access -> target.isDirectPut(access, access.id(key))), true)) {
+                return false;
+            }
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without a soft lock", e);
+            return false;
+        }
+        reserve(target, key, Eviction.PRECAUTION);
+        return true;
+    }
+
+    /** A failure is not retried, because a deferred clear would remove the direct puts too. */
+    private boolean removeResults(CacheTarget target, CacheAccess access) {
+        if (hasEnded() || !ConcordAccessLimits.holdsMethodResults(access)) {
+            return false;
+        }
+        countChange();
+        changesOf(target, access).removeResults();
+        return true;
+    }
+
+    private void reserve(CacheTarget target, @Nullable Object key, Eviction kind) {
+        Runnable clear = kind == Eviction.PRECAUTION ? () -> reserveResults(target, null) : () -> reserve(target, null);
+        try {
+            target.applyAnnotation(key, () -> evict(target, key, kind), clear);
         } catch (RuntimeException e) {
             runLocked(() -> reported.remove(new TargetKey(target, key)));
             LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without a soft lock", e);
@@ -223,7 +262,7 @@ public final class CacheTransaction {
         runLocked(() -> from.runLocked(() -> from.caches
                 .entrySet()
                 .removeIf(each -> each.getValue().target().equals(target)
-                        && !each.getValue().removedKeys().isEmpty()
+                        && each.getValue().hasRemovals()
                         && caches.putIfAbsent(each.getKey(), each.getValue()) == null)));
     }
 
@@ -237,17 +276,23 @@ public final class CacheTransaction {
                     var unused = late.complete(state == State.COMMITTED);
                 }
             }
-            if (sequence.incrementAndGet() == 1) {
-                renewLater(MAX_RENEWALS);
-            }
+            countChange();
             TargetKey slot = new TargetKey(target, key);
+            AtomicReference<@Nullable CacheAccess> opened = new AtomicReference<>();
             try {
-                Boolean result = target.change(key, access -> change.test(changesOf(target, access), access));
+                Boolean result = target.change(key, access -> {
+                    opened.set(access);
+                    return change.test(changesOf(target, access), access);
+                });
                 if (result == null) {
                     addUnconfirmed(slot); // the cache may be created before the commit
                 }
                 return Objects.equals(result, true);
             } catch (RuntimeException e) {
+                CacheAccess access = opened.get();
+                if (access != null && key != null) {
+                    slot = new TargetKey(target, access.copyKey(key)); // it is retried after its call
+                }
                 if (CacheFailures.isOutage(e) || CacheFailures.isStoreFull(e) || e instanceof CacheWriterException) {
                     addUnconfirmed(slot);
                 }
@@ -255,6 +300,12 @@ public final class CacheTransaction {
                 throw e;
             }
         });
+    }
+
+    private void countChange() {
+        if (sequence.incrementAndGet() == 1) {
+            renewLater(MAX_RENEWALS);
+        }
     }
 
     private void addUnconfirmed(TargetKey slot) {
@@ -323,6 +374,23 @@ public final class CacheTransaction {
         });
     }
 
+    /** Leaves the locks to expire, because the database may still commit. After the end, removes and locks the keys again. Never fails. */
+    void markInDoubt() {
+        runLocked(() -> {
+            if (!isInDoubt && hasEnded()) {
+                CacheTransaction again = new CacheTransaction(began, snapshotAge, Mode.COMMITTED, contexts);
+                again.markInDoubt();
+                boolean wasInterrupted = Thread.interrupted();
+                released.forEach(changes -> changes.relockIn(again));
+                var unused = again.complete(false);
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+            isInDoubt = true;
+        });
+    }
+
     /**
      * Releases the locks and, after a commit, stores the values. A second call does nothing.
      *
@@ -353,10 +421,14 @@ public final class CacheTransaction {
                 changes.unguardedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
             }
             try {
-                changes.release(isCommitted);
+                if (isInDoubt) {
+                    changes.abandon();
+                } else {
+                    changes.release(isCommitted);
+                }
             } catch (CacheEntryListenerException e) {
-                failures.put(
-                        new TargetKey(changes.target(), changes.removedKeys().get(0)), e);
+                List<@Nullable Object> keys = changes.removedKeys();
+                failures.put(new TargetKey(changes.target(), keys.isEmpty() ? null : keys.get(0)), e);
             } catch (RuntimeException e) {
                 // The removals succeed, for example in a reopened cache, or are deferred.
                 changes.removedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
@@ -374,6 +446,7 @@ public final class CacheTransaction {
                     .forEach(changes ->
                             changes.publish((key, e) -> failures.put(new TargetKey(changes.target(), key), e)));
         }
+        released = List.copyOf(caches.values());
         caches.clear();
         return failures;
     }

@@ -7,7 +7,9 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.operation.CacheUpdate;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreHolder;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
                                 && rejected.reason() == RequestRejectedException.Reason.KEY_TOO_LARGE));
     }
 
+    /** An application on the module path may lack JDBC. */
+    static boolean isCommitOutcomeUnknown(Throwable failure) {
+        return ModuleLayer.boot().findModule("java.sql").isPresent() && CommitFailures.isOutcomeUnknown(failure);
+    }
+
     static boolean isReadTimeout(Throwable failure) {
         return AnnotationSupport.isReadTimeout(failure);
     }
@@ -67,6 +75,39 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     @Override
     public Object id(Object key) {
         return support.codec().key(key);
+    }
+
+    @Override
+    public Object copyKey(Object key) {
+        return support.codec().copyKey(key);
+    }
+
+    @Override
+    public @Nullable Object restoreKey(Object key, Object id) {
+        try {
+            return support.codec().canonicalKey(key).equals(id)
+                    ? key
+                    : support.codec().findKey((Bytes) id);
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable Supplier<@Nullable Object> copies(Object value) {
+        if (mayShare(value)) {
+            return () -> value;
+        }
+        try {
+            return support.codec().findLoss(value) == null ? snapshot(value)::restore : null;
+        } catch (RuntimeException e) {
+            return null; // storing it reports the failure
+        }
+    }
+
+    @Override
+    public boolean mayShare(Object value) {
+        return EntryCodec.isImmutable(value);
     }
 
     @Override
@@ -111,8 +152,8 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public Load beginReadThrough(Object key, long stamp) {
-        return new Load(
-                value -> support.prepareWithoutWriter(key, value, stamp), support.beginLoadAt(key, stamp)::isCurrent);
+        var load = support.beginReadThroughAt(key, stamp);
+        return new Load(load::prepare, load::isCurrent);
     }
 
     @Override
@@ -160,6 +201,12 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             }
 
             @Override
+            public void removeResults(CacheTarget target) {
+                support.removeSelected(
+                        update, keys -> ConcordAccessOrigins.resultsAmong(keys, support, target.directPuts()));
+            }
+
+            @Override
             public void keep(Object id) {
                 update.keep((Bytes) id);
             }
@@ -183,6 +230,14 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             @Override
             public void renew() {
                 update.renew();
+            }
+
+            @Override
+            public void abandon() {
+                update.renew();
+                if (hasCleared) {
+                    support.notifyOfClear();
+                }
             }
 
             @Override

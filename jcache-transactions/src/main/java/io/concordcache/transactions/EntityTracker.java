@@ -121,6 +121,11 @@ final class EntityTracker {
         return tracker.isComplete && tracker.nodes.isEmpty() ? null : tracker;
     }
 
+    /** Returns whether the value has parts that a flush may save. */
+    boolean mayHaveEntities() {
+        return !isComplete || !owners.isEmpty();
+    }
+
     private void attempt(Runnable inspection) {
         try {
             inspection.run();

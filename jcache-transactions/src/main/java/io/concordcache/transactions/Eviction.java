@@ -9,5 +9,12 @@ public enum Eviction {
     ANY_TIME,
 
     /** It only locks the key for a put or eviction that will follow the commit, and calls no writer. */
-    RESERVATION
+    RESERVATION,
+
+    /** A reservation for a change that may never follow. A direct put that arrives under its lock stays. */
+    PRECAUTION;
+
+    boolean isReservation() {
+        return this == RESERVATION || this == PRECAUTION;
+    }
 }

@@ -129,6 +129,7 @@ public final class GuardedLoad {
         this.lag = request.lag.watch(beganNanos);
         this.load = loadAt.apply(sourceStamp);
         this.endRefresh = endRefresh;
+        request.target.forgetDirectPut(access, request.key); // the key has a source
         CacheTransaction transaction = request.transaction;
         this.wasPrivate = transaction != null && transaction.isPrivate();
         this.start = transaction == null
@@ -143,6 +144,14 @@ public final class GuardedLoad {
                         sourceStamp,
                         request.key,
                         endRefresh == null ? null : load.isCurrent());
+    }
+
+    public Object key() {
+        return request.key;
+    }
+
+    public CacheAccess access() {
+        return access;
     }
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */

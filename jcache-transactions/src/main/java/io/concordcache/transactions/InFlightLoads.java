@@ -25,6 +25,7 @@ public final class InFlightLoads<L> {
         private final L load;
         private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         private volatile @Nullable Thread owner = Thread.currentThread();
+        private volatile boolean hasWaiters;
 
         private Flight(Map<Object, Flight<L>> flights, Object key, L load) {
             this.flights = flights;
@@ -43,7 +44,11 @@ public final class InFlightLoads<L> {
 
         /** Registers this flight and returns null, or returns the flight that the key already has. */
         public @Nullable Flight<L> register() {
-            return flights.putIfAbsent(key, this);
+            Flight<L> registered = flights.merge(key, this, (first, mine) -> {
+                first.hasWaiters = true;
+                return first;
+            });
+            return equals(registered) ? null : registered;
         }
 
         /** Takes the place of a stale flight, if that is still registered. Its waiters stay with it. */
@@ -59,6 +64,12 @@ public final class InFlightLoads<L> {
         /** Records that an asynchronous loader has returned its future. */
         public void detachThread() {
             owner = null;
+        }
+
+        /** Admits no more waiters, and returns the value for those that it has. Null without a value or without waiters. */
+        public @Nullable SharedResult share(@Nullable Object value, CacheAccess access) {
+            flights.remove(key, this);
+            return hasWaiters && value != null ? new SharedResult(value, access) : null;
         }
 
         /** Removes the flight before it wakes the waiters, so that one that retries does not find it again. */

@@ -4,6 +4,7 @@ import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class PendingValue {
 
     private final Object value;
     private final Origin origin;
+    private final CacheAccess access;
     private final CacheAccess.Snapshot returned;
     private final @Nullable EntityTracker entities;
 
@@ -40,6 +42,7 @@ final class PendingValue {
     PendingValue(Object value, Origin origin, CacheAccess access, PersistenceContexts contexts) {
         this.value = value;
         this.origin = origin;
+        this.access = access;
         this.returned = access.snapshot(value);
         this.entities = EntityTracker.of(value, contexts, MIN_NODES + NODES_PER_BYTE * returned.bytes());
     }
@@ -75,10 +78,26 @@ final class PendingValue {
     @Nullable
     Object toRead() {
         if (origin != Origin.LOAD) {
-            return toStore();
+            if (keepsIdentity(value, entities, access)) {
+                return toStore();
+            }
+            return state() == State.NONE ? null : returned.restore();
         }
         // The transaction may have saved an object that it has edited, by any means.
         return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
+    }
+
+    /** Like {@link #toRead}, for an object that is stored as it is at the commit. */
+    static @Nullable Object copyForReader(Object value, CacheAccess access, PersistenceContexts contexts) {
+        Supplier<@Nullable Object> copies = keepsIdentity(value, EntityTracker.of(value, contexts, MIN_NODES), access)
+                ? null
+                : access.copies(value);
+        return copies == null ? value : copies.get();
+    }
+
+    /** A transaction has one instance of an entity also without a cache, and would lose the edits of a copy. */
+    private static boolean keepsIdentity(Object value, @Nullable EntityTracker entities, CacheAccess access) {
+        return (entities != null && entities.mayHaveEntities()) || access.mayShare(value);
     }
 
     private State state() {

@@ -101,6 +101,11 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
             }
 
             @Override
+            public void removeResults(CacheTarget target) {
+                // they cannot be told from direct puts
+            }
+
+            @Override
             public void keep(Object id) {
                 removed.remove(id);
             }

@@ -55,6 +55,7 @@ public final class TransactionCoordinator {
             return create(mode);
         }
         CacheTransaction begun = Objects.requireNonNullElseGet(top.call.takeUpcoming(), () -> create(mode));
+        top.call.setCommitting(null);
         forEachCall(call -> call.afterBegin(begun));
         return begun;
     }
@@ -62,6 +63,10 @@ public final class TransactionCoordinator {
     /** Locks all that the commit of a read-write transaction makes stale. Blocks, and never fails. */
     public void beforeCommit(CacheTransaction transaction, @Nullable String name) {
         transaction.inspectEntities();
+        Frame top = running.get();
+        if (top != null) {
+            top.call.setCommitting(transaction);
+        }
         forEachCall(call -> {
             try {
                 call.beforeCommit(transaction, name);
@@ -73,6 +78,12 @@ public final class TransactionCoordinator {
             }
         });
         transaction.prepare();
+    }
+
+    /** Follows a failed commit that the database may still complete, before or after the transaction is completed. Blocks, and never fails. */
+    public void afterUnknownOutcome(CacheTransaction transaction) {
+        transaction.markInDoubt();
+        forEachCall(AnnotatedCall::afterUnknownOutcome);
     }
 
     /** Follows a rollback that the running calls may not learn of, so that their results may reflect its writes. */

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -41,4 +42,7 @@ public interface AnnotatedMethods {
 
     /** Runs the action as the database commit of the current transaction: after all callbacks that precede it, and before all others. */
     void atCommit(Runnable action);
+
+    /** Makes the database answer the commit of the current transaction with this exception. */
+    void failCommit(SQLException failure);
 }

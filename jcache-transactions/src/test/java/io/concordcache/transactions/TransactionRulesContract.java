@@ -11,9 +11,12 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Version;
 import java.io.IOException;
 import java.io.Serializable;
+import java.net.ConnectException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -32,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.cache.Cache;
+import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.event.CacheEntryRemovedListener;
 import org.junit.jupiter.api.AfterAll;
@@ -564,5 +569,208 @@ public abstract class TransactionRulesContract {
 
             assertThat(List.of(read(key, "old"), read(key))).as(name).containsOnly("old");
         });
+    }
+
+    protected static SQLException lostConnection() {
+        return new SQLException("read timed out", "08006");
+    }
+
+    /** A reader loads the old row, and then the database commits. */
+    protected final void assertIsLocked(String key, String description) {
+        assertThat(List.of(read(key, "old"), read(key, "new")))
+                .as(description)
+                .containsExactly("old", hasSoftLocks() ? "new" : "old");
+    }
+
+    /** Ends a lock on the whole cache. */
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    private void recreateCache() {
+        CompleteConfiguration<Object, Object> configuration =
+                manager.getCache("prices").getConfiguration(CompleteConfiguration.class);
+        manager.destroyCache("prices");
+        manager.createCache("prices", configuration);
+        await().pollDelay(Duration.ZERO)
+                .until(() -> Stream.generate(TransactionRulesContract::newKey)
+                        .limit(role == StoreRole.PARTITIONED ? 30 : 1)
+                        .allMatch(key -> read(key, "loaded").equals(read(key))));
+    }
+
+    @Test
+    public void aCommitWithoutAnAnswerLeavesTheKeyLocked() {
+        writers().forEach((name, write) -> {
+            if (role == StoreRole.PARTITIONED && name.contains("clear")) {
+                return; // a new cache would have to be balanced again
+            }
+            String key = newKey();
+            read(key, "old");
+            assertThatThrownBy(() -> write.accept(key, () -> methods.failCommit(lostConnection())))
+                    .isNotNull();
+            try {
+                assertIsLocked(key, name);
+            } finally {
+                if (name.contains("clear")) {
+                    recreateCache();
+                }
+            }
+        });
+    }
+
+    @Test
+    public void aMethodThatCatchesAnUnansweredCommitLeavesTheKeyLocked() {
+        String key = newKey();
+        methods.put(
+                key,
+                "in doubt",
+                () -> assertThatThrownBy(() -> methods.newTransaction(() -> methods.failCommit(lostConnection())))
+                        .isNotNull());
+        assertIsLocked(key, "put");
+    }
+
+    private static Runnable throwing(SQLException cause) {
+        return () -> {
+            throw new IllegalStateException(cause);
+        };
+    }
+
+    @Test
+    public void anAutoCommitWithoutAnAnswerLeavesTheKeyLocked() {
+        Map.<String, BiConsumer<String, Runnable>>of(
+                        "evict",
+                        methods::evict,
+                        "early evict",
+                        methods::evictEarly,
+                        "put",
+                        (key, body) -> methods.put(key, "new", body))
+                .forEach((name, write) -> {
+                    String key = newKey();
+                    read(key, "old");
+                    assertThatThrownBy(() -> write.accept(key, throwing(lostConnection())))
+                            .hasCauseInstanceOf(SQLException.class);
+                    assertIsLocked(key, name);
+                });
+    }
+
+    @Test
+    public void aRefusedCommitAndAFailedStatementReleaseTheKey() {
+        for (Runnable failure : List.of(
+                () -> methods.failCommit(new SQLException("could not serialize", "40001")),
+                throwing(lostConnection()))) {
+            writers().forEach((name, write) -> {
+                String key = newKey();
+                assertThatThrownBy(() -> write.accept(key, failure)).isNotNull();
+                assertThat(List.of(read(key, "old"), read(key))).as(name).containsOnly("old");
+            });
+        }
+    }
+
+    @Test
+    public void aStatementThatIsRefusedOrNeverSentEvictsNothing() {
+        String key = newKey();
+        read(key, "old");
+        for (SQLException cause : List.of(
+                new SQLException("duplicate key", "23505"),
+                new SQLException("no server", "08000", new ConnectException()))) {
+            assertThatThrownBy(() -> methods.evict(key, throwing(cause))).hasCause(cause);
+            assertThat(read(key)).isEqualTo("old");
+        }
+    }
+
+    /** The database keeps the change, as it does after DDL. */
+    @Test
+    public void aRollbackAfterAnImplicitCommitLeavesNoOldValue() {
+        writers().forEach((name, write) -> {
+            String key = newKey();
+            read(key, "old");
+            write.accept(key, () -> {
+                read(key, "old");
+                methods.setRollbackOnly();
+            });
+            assertThat(read(key, "truncated")).as(name).isEqualTo("truncated");
+        });
+    }
+
+    @Test
+    public void aMethodThatThrowsAfterItsRepositoryCommitsLeavesNoOldValue() {
+        String key = newKey();
+        read(key, "old");
+        commitAndThrow(methods, methods::evict, key, NOTHING);
+        assertThat(read(key, "new")).isEqualTo("new");
+    }
+
+    protected static void commitAndThrow(
+            AnnotatedMethods bean, BiConsumer<String, Runnable> write, String key, Runnable afterCommit) {
+        assertThatThrownBy(() -> write.accept(key, () -> {
+                    bean.newTransaction(NOTHING);
+                    afterCommit.run();
+                    throw new IllegalStateException("no mail server");
+                }))
+                .hasMessage("no mail server");
+    }
+
+    protected static List<String> mutable(String element) {
+        return new ArrayList<>(List.of(element));
+    }
+
+    @Test
+    public void aKeyMayBeReusedBeforeTheCommit() {
+        for (var reader : readers()) {
+            String first = newKey();
+            String second = newKey();
+            methods.newTransaction(() -> {
+                List<String> key = mutable(first);
+                var unused = reader.apply(key, () -> "first");
+                key.set(0, second);
+            });
+            assertThat(List.of(read(mutable(first)), read(mutable(second)))).containsExactly("first", MISS);
+        }
+    }
+
+    @Test
+    public void aHitOnAnUncommittedPutIsACopyUnlessImmutable() {
+        String key = newKey();
+        methods.newTransaction(() -> {
+            List<String> value = mutable("put");
+            methods.put(key, value, NOTHING);
+            ((List<?>) methods.get(key, () -> MISS)).clear();
+            assertThat(value).containsExactly("put");
+
+            List<String> immutable = List.of("put");
+            methods.put(key, immutable, NOTHING);
+            assertThat(methods.get(key, () -> MISS)).isSameAs(immutable);
+        });
+    }
+
+    @Test
+    public void asynchronousWaitersGetCopiesOfAnUncachedResult() {
+        String key = newKey();
+        CompletableFuture<Object> slow = new CompletableFuture<>();
+        List<CompletableFuture<Object>> calls = Stream.generate(() ->
+                        methods.getOnceLater(key, () -> slow).<Object>thenApply(list -> ((List<?>) list).remove(0)))
+                .limit(3)
+                .toList();
+
+        methods.evict(key, NOTHING);
+        slow.complete(mutable("row"));
+
+        assertThat(calls).map(CompletableFuture::join).containsOnly("row");
+    }
+
+    @Test
+    public void aWaiterDoesNotShareAnUnstorableResult() {
+        byte[] tooLarge = new byte[100_000];
+        new Random(1).nextBytes(tooLarge);
+        for (Supplier<Object> body : List.<Supplier<Object>>of(tooLarge::clone, () -> new Object[] {new Object()})) {
+            String key = newKey();
+            FutureTask<Object> second = new FutureTask<>(() -> methods.getOnce(key, body));
+            Thread waiter = new Thread(second);
+            Object first = methods.getOnce(key, () -> {
+                waiter.start();
+                await().until(() ->
+                        Arrays.toString(waiter.getStackTrace()).matches(".*(Visit.enter|SingleFlight.run).*")
+                                && waiter.getState() != Thread.State.RUNNABLE);
+                return body.get();
+            });
+            assertThat(second).succeedsWithin(Duration.ofSeconds(30)).matches(own -> own != null && own != first);
+        }
     }
 }

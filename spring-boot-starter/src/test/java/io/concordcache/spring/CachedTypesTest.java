@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Configuration;
@@ -139,6 +140,7 @@ class CachedTypesTest {
         application.withPropertyValues("concord.caches.default.marshaller=json").run(context -> {
             Report.reads = 0;
             Reports reports = context.getBean(Reports.class);
+            assertTypesAreDeclaredBeforeTheFirstCall(context.getBean(CacheManager.class));
             assertAllAreCached(reports);
             assertThat(Report.reads).isZero();
             try (LogLines log = new LogLines("io.concordcache")) {
@@ -146,5 +148,14 @@ class CachedTypesTest {
                 assertThat(log.all()).anyMatch(line -> line.contains("not cached") && line.contains("not declared"));
             }
         });
+    }
+
+    private static void assertTypesAreDeclaredBeforeTheFirstCall(CacheManager caches) {
+        for (String name : List.of("optional", "jsr107")) {
+            caches.getCache(name).put("preloaded", new Report());
+            javax.cache.Cache<?, ?> entries =
+                    (javax.cache.Cache<?, ?>) caches.getCache(name).getNativeCache();
+            assertThat(entries.iterator().next().getValue()).isInstanceOf(Report.class);
+        }
     }
 }

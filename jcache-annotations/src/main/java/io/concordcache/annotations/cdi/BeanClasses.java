@@ -12,7 +12,9 @@ final class BeanClasses {
                         CacheInterceptor.class,
                         CacheMethodsBean.class,
                         RequiredTransactionInterceptor.class,
-                        NewTransactionInterceptor.class)
+                        NewTransactionInterceptor.class,
+                        RequiredCommitInterceptor.class,
+                        NewCommitInterceptor.class)
                 : List.of(CacheInterceptor.class, CacheMethodsBean.class);
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.annotations.cdi;
 import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.CacheMethods;
 import io.concordcache.annotations.Components;
+import io.concordcache.annotations.Invocation;
 import io.concordcache.annotations.MethodMeters;
 import io.concordcache.annotations.MethodStatisticsMXBean;
 import io.concordcache.annotations.RebindableInvocation;
@@ -84,6 +85,11 @@ public class CacheMethodsBean {
     /** See {@link CacheMethods#joinTransaction}. */
     public void joinTransaction() {
         methods().joinTransaction();
+    }
+
+    /** See {@link CacheMethods#observeCommit}. */
+    public @Nullable Object observeCommit(Invocation transactional) throws Exception {
+        return methods().observeCommit(transactional);
     }
 
     @PreDestroy

@@ -6,6 +6,7 @@ import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.jspecify.annotations.Nullable;
@@ -71,15 +72,26 @@ final class JtaTransactions implements Transactions {
 
     @Override
     public boolean afterCompletion(Consumer<Boolean> action) {
-        return register(() -> {}, action);
+        return register(() -> {}, status -> action.accept(status == Status.STATUS_COMMITTED));
     }
 
     @Override
     public void beforeCommit(Runnable action) {
-        var unused = register(action, committed -> {});
+        var unused = register(action, status -> {});
     }
 
-    private boolean register(Runnable before, Consumer<Boolean> after) {
+    @Override
+    public void afterUnknownOutcome(Runnable action) {
+        var unused = register(() -> {}, status -> {
+            if (status == Status.STATUS_UNKNOWN
+                    || status == Status.STATUS_PREPARED
+                    || status == Status.STATUS_COMMITTING) {
+                action.run();
+            }
+        });
+    }
+
+    private boolean register(Runnable before, IntConsumer after) {
         TransactionSynchronizationRegistry registry = registry();
         if (registry == null) {
             return false;
@@ -94,7 +106,7 @@ final class JtaTransactions implements Transactions {
 
                 @Override
                 public void afterCompletion(int status) {
-                    after.accept(status == Status.STATUS_COMMITTED);
+                    after.accept(status);
                 }
             });
             return true;

@@ -8,6 +8,7 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transactional;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,7 +19,9 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.function.Executable;
 
 @ApplicationScoped
 @CacheDefaults(cacheName = "prices")
@@ -130,10 +133,26 @@ public class JtaMethods implements AnnotatedMethods {
 
     @Override
     public void atCommit(Runnable action) {
+        enlist(action::run);
+    }
+
+    /** Fails like a pool's adapter of a local transaction, which reports each failure as a rollback. */
+    @Override
+    public void failCommit(SQLException failure) {
+        failCommit(XAException.XA_RBROLLBACK, failure);
+    }
+
+    static void failCommit(int code, SQLException cause) {
+        enlist(() -> {
+            throw new XAException(code).initCause(cause);
+        });
+    }
+
+    private static void enlist(Executable action) {
         Object database = Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {XAResource.class}, (proxy, method, arguments) -> {
+                JtaMethods.class.getClassLoader(), new Class<?>[] {XAResource.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("commit")) {
-                        action.run();
+                        action.execute();
                     }
                     return method.getName().equals("equals")
                             ? (Object) (proxy == arguments[0])

@@ -1,13 +1,17 @@
 package io.concordcache.annotations.cdi;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.arjuna.ats.jta.cdi.TransactionExtension;
 import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import jakarta.enterprise.inject.se.SeContainer;
+import javax.transaction.xa.XAException;
 import org.jboss.weld.environment.se.Weld;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The transaction rules in Weld, with Narayana's {@code @Transactional} interceptors. */
 class JtaRulesTest {
@@ -27,6 +31,17 @@ class JtaRulesTest {
                     .initialize();
             opened.push(container);
             return container.select(JtaMethods.class).get();
+        }
+
+        @Test
+        void aHeuristicOutcomeLeavesTheKeyLocked() {
+            for (int code : new int[] {XAException.XA_HEURHAZ, XAException.XAER_RMFAIL}) {
+                String key = newKey();
+                assertThatThrownBy(() ->
+                                methods.transactionalPut(key, "in doubt", () -> JtaMethods.failCommit(code, null)))
+                        .isNotNull();
+                assertIsLocked(key, "XA code " + code);
+            }
         }
     }
 

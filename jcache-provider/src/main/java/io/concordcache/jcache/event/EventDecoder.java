@@ -49,6 +49,13 @@ final class EventDecoder<K, V> {
         }
     }
 
+    /** Returns whether several listeners may receive the event. */
+    static boolean isShareable(ConcordEvent<?, ?> event) {
+        return EntryCodec.isImmutable(event.getKey())
+                && EntryCodec.isImmutable(event.getValue())
+                && EntryCodec.isImmutable(event.getOldValue());
+    }
+
     private void logUnreadable(Throwable why) {
         unreadable++;
         long now = System.nanoTime();

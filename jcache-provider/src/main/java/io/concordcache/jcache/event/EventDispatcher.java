@@ -404,6 +404,17 @@ public final class EventDispatcher<K, V> {
             interested.forEach(this::deliverGap);
             return;
         }
+        if (interested.size() == 1 || EventDecoder.isShareable(withOld)) {
+            deliverDecoded(change, withOld, interested);
+        } else {
+            deliverDecoded(change, withOld, interested.subList(0, 1));
+            interested.stream().skip(1).forEach(each -> deliver(change, type, List.of(each)));
+        }
+    }
+
+    private void deliverDecoded(
+            Change change, ConcordEvent<K, V> withOld, List<ListenerRegistration<K, V>> interested) {
+        EventType type = withOld.getEventType();
         ConcordEvent<K, V> without = type == EventType.UPDATED
                 ? new ConcordEvent<>(source, type, withOld.getKey(), withOld.getValue(), null, change.stamp())
                 : withOld;

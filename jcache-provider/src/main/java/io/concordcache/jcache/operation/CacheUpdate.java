@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
 
     boolean wholeCache;
 
+    /** Chooses the entries to remove while the whole cache is locked. */
+    private UnaryOperator<List<Bytes>> selection = UnaryOperator.identity();
+
     CacheUpdate(CacheClient client, ExpiryEvaluator expiry) {
         this.client = client;
         this.expiry = expiry;
@@ -47,11 +52,21 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
         if (key == null) {
             wholeCache = true;
             kept.clear();
+            selection = UnaryOperator.identity();
             return removeAll();
         }
         keys.add(key);
         kept.remove(key);
         return removeKey(key);
+    }
+
+    /** Locks the whole cache, but removes only the keys that the function selects from each chunk. Returns the number of entries. */
+    public final int removeSelected(UnaryOperator<List<Bytes>> selected) {
+        wholeCache = true;
+        selection = chunk -> Stream.concat(chunk.stream().filter(keys::contains), selected.apply(chunk).stream())
+                .distinct()
+                .toList();
+        return removeAll();
     }
 
     abstract int removeKey(Bytes key);
@@ -133,7 +148,7 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
 
     /** Passes the keys of all entries that are not kept to a removal, in chunks. Returns the sum of its results. */
     final int sweep(ToIntFunction<List<Bytes>> removal) {
-        return client.sweep(key -> !kept.contains(key), removal);
+        return client.sweep(key -> !kept.contains(key), chunk -> removal.applyAsInt(selection.apply(chunk)));
     }
 
     final int removeNow(List<Bytes> some) {

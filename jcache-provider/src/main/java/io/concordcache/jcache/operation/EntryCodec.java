@@ -11,6 +11,7 @@ import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.lang.invoke.MethodType;
@@ -29,6 +30,8 @@ public final class EntryCodec<K, V> {
     private static final Logger LOG = Log.of(EntryCodec.class);
     /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
     private static final int MAX_WARNINGS = 100;
+
+    private static final String DECLARE_TYPE = "Declare the type with ConcordCacheManager.declareValueType";
 
     private final String cacheName;
     private final Class<K> keyType;
@@ -235,6 +238,37 @@ public final class EntryCodec<K, V> {
         return new CacheRejectedException("cache '" + cacheName + "', " + what + ": " + e.getMessage(), e);
     }
 
+    /** Returns whether callers may share the object. */
+    public static boolean isImmutable(@Nullable Object object) {
+        return object == null || ImmutableTypes.isLeaf(object) || TemplateCompiler.isDeeplyImmutable(object);
+    }
+
+    /**
+     * Returns a key for use after its call has returned. That is the key itself if it is immutable or rejected, or if a loader or writer could
+     * tell the copy from it, as by a transient field. Does not block.
+     */
+    public <T> T copyKey(T key) {
+        return copy(keyMarshaller, key);
+    }
+
+    /** Like {@link #copyKey}, for a value. */
+    public V copyValue(V value) {
+        return copy(valueMarshaller, value);
+    }
+
+    @SuppressWarnings("unchecked") // an exact copy has the same class
+    private static <T> T copy(Marshaller marshaller, T object) {
+        if (isImmutable(object) || marshaller.isImmutable(object.getClass())) {
+            return object;
+        }
+        try {
+            Object copy = marshaller.unmarshal(marshaller.marshal(object));
+            return MarshalInternals.isExactCopy(object, copy) ? (T) copy : object;
+        } catch (RuntimeException e) {
+            return object; // its use reports the failure
+        }
+    }
+
     /** Unmarshals a key. */
     @SuppressWarnings("unchecked") // the type is checked against keyType
     public K readKey(Bytes bytes) {
@@ -272,12 +306,42 @@ public final class EntryCodec<K, V> {
             if (warned.size() < MAX_WARNINGS && warned.add(String.valueOf(e.getMessage()))) {
                 LOG.warn(
                         "Entries of cache '{}' are treated as absent until they are rewritten, because a {} cannot be"
-                                + " read: {}. A serialVersionUID lets versions of a class read each other.",
+                                + " read: {}. {}.",
                         cacheName,
                         what,
-                        e.getMessage());
+                        e.getMessage(),
+                        remedy(bytes, e));
             }
             return null;
+        }
+    }
+
+    private static String remedy(Bytes bytes, MarshalException failure) {
+        if (MarshalInternals.isOfUndeclaredType(failure)) {
+            return DECLARE_TYPE;
+        }
+        return MarshalInternals.isJson(bytes.unwrap())
+                ? "Give all instances the same marshaller setting and compatible types"
+                : "A serialVersionUID lets versions of a class read each other";
+    }
+
+    /** Returns whether a value is JSON that this instance could read if its type were declared. */
+    public boolean hasUndeclaredType(Bytes bytes) {
+        try {
+            var unused = valueMarshaller.unmarshal(bytes.unwrap());
+            return false;
+        } catch (MarshalException e) {
+            return MarshalInternals.isOfUndeclaredType(e);
+        }
+    }
+
+    /** Like {@link #readValue}, but throws if the value cannot be read. */
+    public V requireValue(Bytes bytes) {
+        try {
+            return valueType.cast(valueMarshaller.unmarshal(bytes.unwrap()));
+        } catch (MarshalException e) {
+            throw new CacheRejectedException(
+                    "cache '" + cacheName + "': " + e.getMessage() + ". " + remedy(bytes, e), e);
         }
     }
 

@@ -73,19 +73,20 @@ public final class Refresher<K, V> {
     public ReadPath.HitListener<K> with(Function<? super K, ? extends @Nullable V> loader) {
         return (key, bytes, version) -> {
             if (isDue(version)) {
-                start(bytes, version, when -> reload(key, bytes, when, loader));
+                start(key, bytes, version, loader);
             }
         };
     }
 
-    private void start(Bytes key, long version, Consumer<Condition> reload) {
+    private void start(K given, Bytes key, long version, Function<? super K, ? extends @Nullable V> loader) {
         if (running.size() >= MAX_RUNNING || Objects.equals(backedOff.get(key), version) || !running.add(key)) {
             return;
         }
+        K copy = binding.copyKey(given);
         try {
             executor.execute(() -> {
                 try {
-                    refresh(key, version, reload);
+                    refresh(key, version, when -> reload(given, copy, key, when, loader));
                 } finally {
                     running.remove(key);
                 }
@@ -187,10 +188,10 @@ public final class Refresher<K, V> {
         }
     }
 
-    private void reload(K key, Bytes bytes, Condition when, Function<? super K, ? extends @Nullable V> loader) {
-        V value = LoaderAndWriter.<K, V>load(key, loader);
+    private void reload(K key, K copy, Bytes bytes, Condition when, Function<? super K, ? extends @Nullable V> loader) {
+        V value = LoaderAndWriter.<K, V>load(copy, loader);
         if (!binding.key(key).equals(bytes)) {
-            return; // the caller has since mutated the key
+            return; // the caller has since mutated the key, which a loader function may have captured
         }
         var unused = replace(bytes, value == null ? null : binding.value(value), when);
     }

@@ -110,6 +110,12 @@ final class ClassResolver {
         return name.startsWith("[") ? array(name) : single(name);
     }
 
+    /** Returns whether the application has a class of this name, without loading it. */
+    boolean hasClassFile(String name) {
+        String file = name.replace('.', '/') + ".class";
+        return loaders.stream().anyMatch(loader -> loader.getResource(file) != null);
+    }
+
     private Class<?> single(String name) {
         Class<?> type = known.get(name);
         if (type == null) {

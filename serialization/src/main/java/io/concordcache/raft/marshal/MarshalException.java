@@ -23,6 +23,9 @@ public final class MarshalException extends RuntimeException {
     /** Whether a cache was writing a value, rather than writing a key or reading. */
     volatile boolean isOfValueWrite;
 
+    /** Whether a value of another version may be a current one, whose type this instance has not declared yet. */
+    volatile boolean isOfUndeclaredType;
+
     public MarshalException(String message) {
         this(message, null);
     }

@@ -54,4 +54,27 @@ public final class MarshalInternals {
     public static boolean isOfHibernateCache(Class<?> type) {
         return type.getName().startsWith("org.hibernate.cache.");
     }
+
+    public static void markAsUndeclaredType(MarshalException failure) {
+        failure.isOfUndeclaredType = true;
+    }
+
+    /** See {@link MarshalException#isOfUndeclaredType}. */
+    public static boolean isOfUndeclaredType(MarshalException failure) {
+        return failure.isOfUndeclaredType;
+    }
+
+    /** See {@link ClassResolver#hasClassFile}. */
+    public static boolean hasClassFile(StandardMarshaller marshaller, String name) {
+        return marshaller.hasClassFile(name);
+    }
+
+    public static boolean isJson(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == Tag.JSON;
+    }
+
+    /** See {@link StateComparison#isExactCopy}. */
+    public static boolean isExactCopy(Object original, Object copy) {
+        return StateComparison.isExactCopy(original, copy);
+    }
 }

@@ -448,4 +448,8 @@ public final class StandardMarshaller implements Marshaller {
         }
         return StringCodec.decode(bytes, from, from + length);
     }
+
+    boolean hasClassFile(String name) {
+        return resolver.hasClassFile(name);
+    }
 }

@@ -30,6 +30,7 @@ final class StateComparison extends GraphComparison<Void> {
 
     private final IdentityHashMap<Object, Object> paired = new IdentityHashMap<>();
     private final Predicate<Object> alwaysDiffers;
+    private boolean includesTransients;
 
     private StateComparison(Predicate<Object> alwaysDiffers) {
         this.alwaysDiffers = alwaysDiffers;
@@ -43,6 +44,17 @@ final class StateComparison extends GraphComparison<Void> {
     static boolean isInitial(Field field, Object owner, Object constructed) {
         return new StateComparison(part -> part instanceof Temporal || part instanceof Date || part instanceof Calendar)
                 .matches(field, owner, constructed);
+    }
+
+    /** Returns whether the copy has all the state of the original, even that of transient fields. */
+    static boolean isExactCopy(Object original, Object copy) {
+        StateComparison comparison = new StateComparison(part -> false);
+        comparison.includesTransients = true;
+        try {
+            return comparison.compare(original, copy) == Result.EQUAL;
+        } catch (RuntimeException | StackOverflowError e) {
+            return false;
+        }
     }
 
     private boolean matches(Field field, Object owner, Object other) {
@@ -74,7 +86,7 @@ final class StateComparison extends GraphComparison<Void> {
         Result result = compareContent(part, copy);
         if (!part.getClass().isArray() && !JdkClassAllowList.isJdk(part.getClass())) {
             for (Field field : FieldLayout.of(part.getClass()).all()) {
-                if (result == Result.EQUAL && !Modifier.isTransient(field.getModifiers())) {
+                if (result == Result.EQUAL && (includesTransients || !Modifier.isTransient(field.getModifiers()))) {
                     result = compare(FieldLayout.get(field, part), FieldLayout.get(field, copy));
                 }
             }

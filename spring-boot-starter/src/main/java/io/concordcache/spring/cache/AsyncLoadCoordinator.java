@@ -5,6 +5,7 @@ import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
+import io.concordcache.transactions.SharedResult;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ final class AsyncLoadCoordinator {
     private final SpringCache cache;
     private final Executor pool;
 
-    /** A flight's result is the loader's completed future, or null if it has no outcome for others. */
+    /** A flight's result is a completed future with the loader's failure or {@link SharedResult}, or null if it has no outcome for others. */
     private final InFlightLoads<GuardedLoad> flights = new InFlightLoads<>();
 
     /**
@@ -44,7 +45,11 @@ final class AsyncLoadCoordinator {
             @Nullable Duration readTimeout,
             BooleanSupplier isRolledBack,
             Executor executor,
-            BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
+            BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {
+        Call withKey(Object copy) {
+            return new Call(copy, loader, transaction, readTimeout, isRolledBack, executor, onStoreFailure);
+        }
+    }
 
     AsyncLoadCoordinator(SpringCache cache, Executor pool) {
         this.cache = cache;
@@ -72,13 +77,18 @@ final class AsyncLoadCoordinator {
         return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
     private CompletableFuture<@Nullable Object> attempt(Call call) {
         ValueWrapper hit = cache.find(call.key, call.transaction, call.readTimeout);
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
-        Flight<GuardedLoad> mine = flights.newFlight(call.key, cache.loadAsync(call.key, call.transaction, null));
+        GuardedLoad load = cache.loadAsync(call.key, call.transaction, null);
+        return loadOrJoin(
+                call.withKey(load.key()), flights.newFlight(load.access().id(load.key()), load));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
+    private CompletableFuture<@Nullable Object> loadOrJoin(Call call, Flight<GuardedLoad> mine) {
         Flight<GuardedLoad> other = mine.load().isPrivate() ? null : mine.register();
         if (other == null || other.isOnCurrentThread()) {
             return runLoader(call, mine);
@@ -97,7 +107,8 @@ final class AsyncLoadCoordinator {
                             }
                             ValueWrapper copy = cache.find(call.key, call.transaction, call.readTimeout);
                             return copy == null
-                                    ? outcome.<@Nullable Object>thenApply(value -> value)
+                                    ? outcome.<@Nullable Object>thenApply(value ->
+                                            value instanceof SharedResult shared ? shared.copyOrOriginal() : null)
                                     : CompletableFuture.<@Nullable Object>completedFuture(copy.get());
                         },
                         pool);
@@ -139,7 +150,8 @@ final class AsyncLoadCoordinator {
             mine.complete(
                     call.isRolledBack.getAsBoolean()
                             ? null
-                            : CompletableFuture.<@Nullable Object>completedFuture(value),
+                            : CompletableFuture.<@Nullable Object>completedFuture(
+                                    mine.share(value, mine.load().access())),
                     null);
         }
         return value;

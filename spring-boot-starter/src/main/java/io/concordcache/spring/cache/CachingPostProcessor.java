@@ -45,6 +45,7 @@ public final class CachingPostProcessor
     private final ErrorPolicy errors;
     private final GuardReport guards = new GuardReport();
     private final TransactionTracker transactions;
+    private final ResultTypeRegistry resultTypes = new ResultTypeRegistry();
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
@@ -114,15 +115,18 @@ public final class CachingPostProcessor
             SpringCacheManager manager = new SpringCacheManager(
                     original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pool);
             managers.put(name, manager);
+            resultTypes.addManager(name, concord);
             transactions.coordinator().register(concord);
             return manager;
         }
         if (bean instanceof CacheInterceptor original) {
-            return new GuardedCacheInterceptor(original, beans, errors, transactions, guards);
+            return new GuardedCacheInterceptor(original, beans, errors, transactions, guards, resultTypes);
         }
         if (bean instanceof DefaultJCacheOperationSource original) {
             return new GuardedJCacheOperationSource(original, beans, errors.with(() -> jcacheHandler.get()), guards);
         }
-        return bean instanceof JCacheInterceptor original ? new GuardedJCacheInterceptor(original, transactions) : bean;
+        return bean instanceof JCacheInterceptor original
+                ? new GuardedJCacheInterceptor(original, transactions, resultTypes)
+                : bean;
     }
 }

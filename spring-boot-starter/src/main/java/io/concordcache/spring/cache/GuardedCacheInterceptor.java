@@ -37,6 +37,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
+    private final ResultTypeRegistry resultTypes;
     private final GuardReport guards;
     private final AsyncTypes asyncTypes = new AsyncTypes();
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
@@ -47,8 +48,10 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
             BeanFactory beans,
             ErrorPolicy errors,
             TransactionTracker transactions,
-            GuardReport guards) {
+            GuardReport guards,
+            ResultTypeRegistry resultTypes) {
         this.transactions = transactions;
+        this.resultTypes = resultTypes;
         this.guards = guards;
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
@@ -83,6 +86,10 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
                 transactions, method, target, invocation, result -> dryRun(target, method, args, result));
         return invocation.complete(() -> scope.run(
                 () -> super.execute(() -> invocation.invoke(() -> scope.invoke(invoker)), target, method, args)));
+    }
+
+    void declareResultTypes(Class<?> beanClass) {
+        resultTypes.addMethods(beanClass, Objects.requireNonNull(getCacheOperationSource()));
     }
 
     GuardReport guards() {

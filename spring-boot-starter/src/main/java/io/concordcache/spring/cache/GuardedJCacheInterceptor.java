@@ -11,12 +11,15 @@ import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard {
     private final TransactionTracker transactions;
+    private final ResultTypeRegistry resultTypes;
 
     /** Takes the place of an interceptor that is not initialized yet. */
-    GuardedJCacheInterceptor(JCacheInterceptor original, TransactionTracker transactions) {
+    GuardedJCacheInterceptor(
+            JCacheInterceptor original, TransactionTracker transactions, ResultTypeRegistry resultTypes) {
         super(original::getErrorHandler);
         setCacheOperationSource(original.getCacheOperationSource());
         this.transactions = transactions;
+        this.resultTypes = resultTypes;
     }
 
     @Override
@@ -28,5 +31,9 @@ final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard 
             }
         });
         return scope.run(() -> super.execute(() -> scope.invoke(invoker), target, method, args));
+    }
+
+    void declareResultTypes(Class<?> beanClass) {
+        resultTypes.addJsr107Methods(beanClass, getCacheOperationSource());
     }
 }

@@ -183,6 +183,10 @@ final class InvocationScope implements AnnotatedCall.Description {
         running.enter();
         try {
             return invoker.invoke();
+        } catch (CacheOperationInvoker.ThrowableWrapper e) {
+            hasThrown = false; // its writes may take effect all the same
+            running.afterFailure(e.getOriginal());
+            throw e;
         } finally {
             phase = Phase.AFTER_METHOD;
             running.exit();

@@ -4,14 +4,16 @@ import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
+import org.springframework.cache.jcache.interceptor.BeanFactoryJCacheOperationSourceAdvisor;
 
 /**
  * Adds an innermost advice to the methods with puts or evictions, so that their result or exception is known before the method's
- * transaction commits. Has no order, so that it runs after the proxies are created.
+ * transaction commits, and declares the result types of each bean. Has no order, so that it runs after the proxies are created.
  */
 public final class ResultCapturePostProcessor implements BeanPostProcessor {
     private static final MethodInterceptor CAPTURE = invocation -> {
@@ -26,6 +28,10 @@ public final class ResultCapturePostProcessor implements BeanPostProcessor {
                 if (advisor instanceof BeanFactoryCacheOperationSourceAdvisor
                         && advisor.getAdvice() instanceof GuardedCacheInterceptor interceptor) {
                     addCapture(proxy, name, interceptor);
+                    interceptor.declareResultTypes(AopProxyUtils.ultimateTargetClass(bean));
+                } else if (advisor instanceof BeanFactoryJCacheOperationSourceAdvisor
+                        && advisor.getAdvice() instanceof GuardedJCacheInterceptor interceptor) {
+                    interceptor.declareResultTypes(AopProxyUtils.ultimateTargetClass(bean));
                 }
             }
         }

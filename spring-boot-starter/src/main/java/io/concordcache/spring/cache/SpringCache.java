@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.jcache.JCacheCache;
+import org.springframework.cache.support.NullValue;
 
 /**
  * Spring's cache on a Concord cache. Only {@code retrieve} does not block. Every failure is thrown; one that may leave a stale entry
@@ -46,7 +47,6 @@ final class SpringCache extends JCacheCache {
     private volatile @Nullable ConcordCache<?, ?> inspected;
 
     private volatile boolean needsRefreshes;
-    private volatile boolean hasDirectPuts;
 
     private final Executor pool;
     private final AsyncLoadCoordinator asyncLoads;
@@ -164,9 +164,12 @@ final class SpringCache extends JCacheCache {
 
     /** Like {@link #load}, for a value that other threads may compute, since the mark or from now on. */
     GuardedLoad loadAsync(Object key, @Nullable CacheTransaction transaction, @Nullable ReadMark since) {
-        return cache.call(opened -> new GuardedLoad.Request(
-                        target, CacheAccess.of(opened), key, transaction, transactions.asynchronousLag())
-                .begin(since));
+        return cache.call(opened -> {
+            CacheAccess access = CacheAccess.of(opened);
+            return new GuardedLoad.Request(
+                            target, access, access.copyKey(key), transaction, transactions.asynchronousLag())
+                    .begin(since);
+        });
     }
 
     private GuardedLoad.Request request(ConcordCache<?, ?> opened, Object key, @Nullable CacheTransaction transaction) {
@@ -212,11 +215,17 @@ final class SpringCache extends JCacheCache {
     }
 
     @Override
-    public CompletableFuture<?> retrieve(Object key) {
+    public CompletableFuture<?> retrieve(Object given) {
+        Object key = copyKey(given);
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
                 pool,
                 () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
+    }
+
+    /** Returns the key for a lookup on another thread. Does not block. */
+    private Object copyKey(Object key) {
+        return AnnotationSupport.copyKey(manager, getName(), key);
     }
 
     /** A hit as {@link #retrieve(Object)} gives it; null for a miss. */
@@ -229,7 +238,7 @@ final class SpringCache extends JCacheCache {
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
-                key, valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
+                copyKey(key), valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
                     throw failure;
                 }));
     }
@@ -251,12 +260,12 @@ final class SpringCache extends JCacheCache {
             transaction.putDirect(target, key, beginPut(key, value, transaction));
             return;
         }
-        hasDirectPuts = true;
-        Object stored = beginPut(key, value, transaction);
+        Object stored = toStoredOrEvict(Objects.requireNonNull(key, "the key is null"), value, transaction);
         if (transaction != null && isTransactionAware.getAsBoolean()) {
             transaction.putAtCommit(target, key, stored);
         } else {
-            var unused = transactions.coordinator().storeNow(transaction, target, key, () -> target.put(key, stored));
+            var unused =
+                    transactions.coordinator().storeNow(transaction, target, key, () -> target.putDirect(key, stored));
         }
     }
 
@@ -273,6 +282,10 @@ final class SpringCache extends JCacheCache {
     /** Returns the value as it is stored. */
     private Object beginPut(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
         transactions.coordinator().afterPut(target, Objects.requireNonNull(key, "the key is null"));
+        return toStoredOrEvict(key, value, transaction);
+    }
+
+    private Object toStoredOrEvict(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
         try {
             return toStoreValue(value);
         } catch (IllegalArgumentException e) { // null is not allowed
@@ -296,7 +309,7 @@ final class SpringCache extends JCacheCache {
             put(key, value);
             return null;
         }
-        hasDirectPuts = true;
+        cache.run(opened -> target.recordDirectPut(CacheAccess.of(opened), key, value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
         var unused = transactions.coordinator().storeNow(transaction, target, key, () -> {
             present.set(super.putIfAbsent(key, value));
@@ -363,8 +376,8 @@ final class SpringCache extends JCacheCache {
         }
 
         @Override
-        protected boolean hasDirectPuts() {
-            return hasDirectPuts;
+        protected boolean isNullValue(Object value) {
+            return value instanceof NullValue;
         }
 
         @Override

@@ -1,12 +1,11 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.concordcache.raft.jdbc.DriverConnections;
-import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.spring.compat.TransactionNames;
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.DatabaseFailures;
 import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
@@ -47,6 +46,13 @@ final class SpringTransactions {
             .<Object, ReadMark>build()
             .asMap();
 
+    /** The failed commits with an unknown status. Spring passes their exceptions to listeners only after the completion. */
+    private final Map<TransactionExecution, CacheTransaction> undecided = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<TransactionExecution, CacheTransaction>build()
+            .asMap();
+
     SpringTransactions(TransactionCoordinator coordinator, ReplicaSettings settings, GuardReport guards) {
         this.guards = guards;
         this.coordinator = coordinator;
@@ -85,6 +91,29 @@ final class SpringTransactions {
                     new ArrayList<>(transactions.getTransactionExecutionListeners());
             listeners.add(new TransactionExecutionListener() {
                 @Override
+                public void beforeCommit(TransactionExecution transaction) {
+                    if (transaction.isNewTransaction()
+                            && TransactionSynchronizationManager.getResource(SpringTransactions.this)
+                                    instanceof Completion bound) {
+                        bound.beginCommit(transaction);
+                    }
+                }
+
+                @Override
+                public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+                    if (failure != null) {
+                        decide(transaction, DatabaseFailures.isRefusal(failure));
+                    }
+                }
+
+                @Override
+                public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+                    if (failure != null) {
+                        decide(transaction, false); // it hides the exception of the commit
+                    }
+                }
+
+                @Override
                 public void beforeRollback(TransactionExecution transaction) {
                     if (TransactionSynchronizationManager.getResource(SpringTransactions.this)
                             instanceof Completion bound) {
@@ -119,6 +148,16 @@ final class SpringTransactions {
                     "Concord does not see the transactions of "
                             + bean.getClass().getName()
                             + " begin, so a load from an old snapshot can overwrite an eviction, unless it delegates to a bean that extends AbstractPlatformTransactionManager");
+        }
+    }
+
+    private void decide(TransactionExecution transaction, boolean isRefused) {
+        CacheTransaction scope = undecided.remove(transaction);
+        if (scope != null) {
+            if (!isRefused) {
+                coordinator.afterUnknownOutcome(scope);
+            }
+            var unused = scope.complete(false);
         }
     }
 
@@ -187,6 +226,11 @@ final class SpringTransactions {
         /** Whether the database rolls back although the commit succeeds. */
         private boolean isAborted;
 
+        private @Nullable CommitConnections connections;
+
+        /** Null unless Spring has begun to commit a read-write transaction. */
+        private @Nullable TransactionExecution commit;
+
         Completion(CacheTransaction.Mode mode) {
             this.mode = mode;
             this.scope = coordinator.begin(mode);
@@ -234,11 +278,12 @@ final class SpringTransactions {
             if (replicas != null) {
                 replicas.inspect();
             }
-            isAborted = SpringCheck.HAS_JDBC
+            if (SpringCheck.HAS_JDBC
                     && mode == CacheTransaction.Mode.READ_WRITE
-                    && (!scope.isEmpty() || InvocationScope.current() != null)
-                    && BoundConnection.all().stream()
-                            .anyMatch(bound -> DriverConnections.isAborted(bound.connection()));
+                    && (!scope.isEmpty() || InvocationScope.current() != null)) {
+                connections = new CommitConnections();
+                isAborted = connections.isAborted();
+            }
             if (!isOwnedBySpring) {
                 unbind();
             } else if (!scope.isEmpty()) {
@@ -251,6 +296,20 @@ final class SpringTransactions {
                     }
                 });
             }
+        }
+
+        void beginCommit(TransactionExecution transaction) {
+            commit = mode == CacheTransaction.Mode.READ_WRITE ? transaction : null;
+            if (connections != null) {
+                connections.dropClosed();
+            }
+        }
+
+        /** Spring reports a commit as rolled back if it has translated its exception, and does not show that exception. */
+        private boolean isInDoubt(int status) {
+            return isOwnedBySpring
+                    ? status != STATUS_COMMITTED && commit != null && connections != null && connections.isLost()
+                    : status == STATUS_UNKNOWN;
         }
 
         @Override
@@ -269,6 +328,12 @@ final class SpringTransactions {
             unbind();
             if (status != STATUS_COMMITTED && isOwnedBySpring && mode == CacheTransaction.Mode.READ_WRITE) {
                 coordinator.afterRollback(name);
+            }
+            if (isInDoubt(status)) {
+                coordinator.afterUnknownOutcome(scope);
+            } else if (status == STATUS_UNKNOWN && commit != null) {
+                undecided.put(commit, scope);
+                return;
             }
             var unused = scope.complete(status == STATUS_COMMITTED && !isAborted); // the scope has logged it
         }

@@ -1,17 +1,21 @@
 package io.concordcache.spring.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.assertj.core.api.SoftAssertions;
@@ -269,5 +273,38 @@ class PostgresqlTransactionsTest {
                     });
                     assertThat(bank.select(1)).isEqualTo(70);
                 });
+    }
+
+    /** A deferred trigger refuses a negative balance, and holds other commits back until the driver has given up. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyACommitThatTimesOutLeavesItsKeyLocked(boolean isJpa) {
+        PostgresqlServer.execute(url, """
+                create function hold() returns trigger language plpgsql as $$ begin
+                    if new.balance < 0 then raise check_violation; end if;
+                    perform pg_advisory_xact_lock(1);
+                    return null;
+                end $$;
+                create constraint trigger hold after update on account initially deferred for each row execute function hold()
+                """);
+        pool.setJdbcUrl(url + "&socketTimeout=2");
+        (isJpa ? Bank.withJpa(pool) : Bank.withJdbc(pool)).run(context -> {
+            Bank bank = new Bank(context);
+            long id = bank.unusedId();
+            IntConsumer write = balance -> bank.newTransaction()
+                    .executeWithoutResult(status -> bank.balances.change(id, () -> bank.update(id, balance)));
+
+            assertThatThrownBy(() -> write.accept(-1)).hasStackTraceContaining("check_violation");
+            bank.balances.get(id, () -> bank.select(id));
+            assertThat(bank.balances.get(id, () -> 0)).isEqualTo(100);
+
+            try (Connection blocker = DriverManager.getConnection(url)) {
+                blocker.createStatement().execute("select pg_advisory_lock(1)");
+                assertThatThrownBy(() -> write.accept(200)).hasStackTraceContaining("processCommit");
+                assertThat(bank.balances.get(id, () -> bank.select(id))).isEqualTo(100);
+            }
+            await().until(() -> bank.select(id) == 200);
+            assertThat(bank.balances.get(id, () -> bank.select(id))).isEqualTo(200);
+        });
     }
 }

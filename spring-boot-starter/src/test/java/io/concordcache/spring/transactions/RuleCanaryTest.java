@@ -35,6 +35,7 @@ class RuleCanaryTest {
     @CsvSource(delimiter = '|', textBlock = """
             aLoadIsPrivateUntilTheCommit | CacheTransaction | mode != Mode.READ_ONLY | false
             aPrivateLoadIsNotServedAfterAnothersCommit | CacheChanges | loaded.isCurrent.getAsBoolean() | true
+            aCommitWithoutAnAnswerLeavesTheKeyLocked | CacheTransaction | changes.abandon(); | changes.release(false);
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             nobodyReadsTheOldValueAfterTheCommit | AnnotatedCall | holder.reserve(target, key); | ;

@@ -1,6 +1,7 @@
 package io.concordcache.spring.transactions;
 
 import io.concordcache.transactions.AnnotatedMethods;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -11,6 +12,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.Caching;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -213,5 +215,27 @@ public class SpringMethods implements AnnotatedMethods {
             key = "#p0")
     public Flux<Integer> evictBothReactively(String key) {
         return Flux.just(1, 2).hide();
+    }
+
+    @Override
+    public void failCommit(SQLException failure) {
+        atCommit(() -> {
+            throw new TransactionSystemException("JDBC commit failed", failure);
+        });
+    }
+
+    @Cacheable(cacheNames = "names", key = "#p0")
+    public String name(String key, String row) {
+        return row;
+    }
+
+    @CacheEvict(cacheNames = "names", key = "#p0")
+    public void rename(String key, Runnable body) {
+        body.run();
+    }
+
+    @CacheEvict(cacheNames = "names", allEntries = true)
+    public void renameAll(String key, Runnable body) {
+        body.run();
     }
 }

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryRemovedListener;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.annotation.Configurations;
@@ -37,6 +38,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -53,6 +55,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
 
     private final Class<?> configuration;
     private SpringMethods spring;
+    private DataSource database;
     private JCacheCacheManager caches;
 
     SpringRulesContract(StoreRole role) {
@@ -66,7 +69,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
 
     final AnnotationConfigApplicationContext startContext(ConcordCacheManager store, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        Stream.of("prices", "counters", "tokens", "pages", "refreshed")
+        Stream.of("prices", "counters", "tokens", "pages", "refreshed", "names")
                 .filter(name -> store.getCache(name) == null)
                 .forEach(name -> store.createCache(name, new MutableConfiguration<>()));
         TestPropertyValues.of(properties).applyTo(context);
@@ -83,6 +86,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         AnnotationConfigApplicationContext context = startContext(manager);
         caches = context.getBean(JCacheCacheManager.class);
         spring = context.getBean(SpringMethods.class);
+        database = context.getBean(ObservedTransactionManager.class).getDataSource();
         return spring;
     }
 
@@ -362,5 +366,89 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         methods.transactionalClear(() -> methods.atCommit(() -> steps.add("commit")));
         unsubscribe.run();
         assertThat(steps).containsExactly("clear", "commit", "clear");
+    }
+
+    @Test
+    public void anUnrelatedDirectPutDoesNotWeakenEvictions() {
+        for (String setting : List.of("spring", "guarded")) {
+            var context = startContext(manager, "concord.annotations.direct-puts=" + setting);
+            SpringMethods bean = context.getBean(SpringMethods.class);
+            Cache cache = context.getBean(JCacheCacheManager.class).getCache("prices");
+            cache.put("unrelated", "direct");
+            for (BiConsumer<String, Runnable> write : List.<BiConsumer<String, Runnable>>of(
+                    bean::evict, (key, body) -> bean.put(key, "new", body), (key, body) -> bean.clear(body))) {
+                String key = newKey();
+                read(key, "old");
+                commitAndThrow(bean, write, key, () -> read(key, "old"));
+                assertThat(read(key, "new")).isEqualTo("new");
+                assertThat(cache.get("unrelated", String.class)).isEqualTo("direct");
+            }
+        }
+    }
+
+    @Test
+    public void anEarlyEvictionBesideDirectPutsKeepsAConcurrentLoadOut() {
+        var context = startContext(manager);
+        SpringMethods bean = context.getBean(SpringMethods.class);
+        String key = newKey();
+        context.getBean(JCacheCacheManager.class).getCache("prices").put(key, "preloaded");
+
+        bean.evictEarly(key, () -> bean.newTransaction(() -> read(key, "old")));
+
+        assertThat(read(key, "new")).isEqualTo("new");
+    }
+
+    @Test
+    public void directPutsBesideResultsSurviveAnEvictionThatDoesNotHappen() {
+        Cache names = caches.getCache("names");
+        for (BiConsumer<String, Runnable> rename :
+                List.<BiConsumer<String, Runnable>>of(spring::rename, spring::renameAll)) {
+            String earlier = newKey();
+            String concurrent = newKey();
+            String ofAnotherInstance = newKey();
+            names.put(earlier, "direct");
+            names.put(newKey(), 1);
+            manager.getCache("names").put(ofAnotherInstance, 2);
+
+            commitAndThrow(
+                    spring,
+                    rename,
+                    earlier,
+                    () -> assertThat(names.get(earlier)).isNotNull());
+            commitAndThrow(spring, rename, concurrent, () -> elsewhere(() -> names.put(concurrent, "direct")));
+            commitAndThrow(spring, rename, ofAnotherInstance, NOTHING);
+
+            assertThat(List.of(earlier, concurrent, ofAnotherInstance))
+                    .map(key -> names.get(key, Object.class))
+                    .containsExactly("direct", "direct", 2);
+            rename.accept(earlier, () -> spring.newTransaction(NOTHING));
+            assertThat(names.get(earlier)).isNull();
+        }
+    }
+
+    @Test
+    public void aTruncateThatSurvivesTheRollbackLeavesNoOldValue() {
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        String key = newKey();
+        jdbc.execute("drop table if exists price; create table price as select 1 as cents");
+        Supplier<Object> count = () -> jdbc.queryForObject("select count(*) from price", Integer.class);
+        assertThat(methods.get(key, count)).isEqualTo(1);
+
+        rollBack(() -> methods.evict(key, () -> jdbc.execute("truncate table price")));
+
+        assertThat(methods.get(key, count)).isEqualTo(0);
+    }
+
+    @Test
+    public void aTransactionAwarePutSharesNeitherItsKeyNorItsValue() {
+        caches.setTransactionAware(true);
+        String id = newKey();
+        methods.newTransaction(() -> {
+            List<String> key = mutable(id);
+            counters().put(key, mutable("put"));
+            counters().get(key, List.class).clear();
+            key.clear();
+        });
+        assertThat(counters().get(mutable(id), Object.class)).isEqualTo(List.of("put"));
     }
 }

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,6 +46,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
     private static final int MAX_CAUSE_LENGTH = 600;
+    private static final Pattern TYPE_PUNCTUATION = Pattern.compile("[^\\p{javaJavaIdentifierPart}.]+");
 
     private final JsonCodec codec;
     private final StandardMarshaller standard;
@@ -286,8 +288,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         }
         Type type = declared.get(name);
         if (type == null) {
-            throw MarshalException.ofOtherVersion(
-                    "the value is JSON of " + MarshalInternals.printable(name) + ", which is not declared here", null);
+            throw undeclared(name);
         }
         Object value;
         try {
@@ -305,6 +306,22 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
             throw new MarshalException("the bytes are corrupt: the JSON of a value is null");
         }
         return value;
+    }
+
+    /** An application that has declared its own types, and lacks the classes of this one, has replaced it. */
+    private MarshalException undeclared(String name) {
+        MarshalException failure = MarshalException.ofOtherVersion(
+                "the value is JSON of " + MarshalInternals.printable(name) + ", which is not declared here", null);
+        boolean hasOwnTypes = declared.values().stream()
+                .anyMatch(type -> !(type instanceof Class<?> plain && JdkClassAllowList.isJdk(plain)));
+        if (!hasOwnTypes
+                || TYPE_PUNCTUATION
+                        .splitAsStream(name)
+                        .filter(part -> part.contains(".") && !part.startsWith("java."))
+                        .allMatch(part -> MarshalInternals.hasClassFile(standard, part))) {
+            MarshalInternals.markAsUndeclaredType(failure);
+        }
+        return failure;
     }
 
     /**

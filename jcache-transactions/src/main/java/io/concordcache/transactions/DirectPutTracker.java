@@ -1,0 +1,52 @@
+package io.concordcache.transactions;
+
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells the entries of one cache that the application has put itself, and may be unable to load again, from the results of annotated methods.
+ * An entry does not record its origin, so those of other instances are recognized only by their classes. Keys are hashed, and a collision
+ * counts as a direct put. Thread-safe.
+ */
+final class DirectPutTracker {
+    private static final int MAX_HASHES = 10_000;
+    private static final int OVERFLOW_MASK = (1 << 20) - 1;
+
+    private final Set<Class<?>> valueClasses = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> hashes = new HashSet<>();
+
+    /** The keys beyond {@link #MAX_HASHES}. They share bits, so only a clear forgets them. */
+    private final BitSet overflow = new BitSet(0);
+
+    void addValueClass(Class<?> type) {
+        valueClasses.add(type);
+    }
+
+    List<Class<?>> valueClasses() {
+        return List.copyOf(valueClasses);
+    }
+
+    synchronized void add(int hash) {
+        if (hashes.size() < MAX_HASHES) {
+            hashes.add(hash);
+        } else if (!hashes.contains(hash)) {
+            overflow.set(hash & OVERFLOW_MASK);
+        }
+    }
+
+    synchronized boolean contains(int hash) {
+        return hashes.contains(hash) || overflow.get(hash & OVERFLOW_MASK);
+    }
+
+    synchronized void remove(int hash) {
+        hashes.remove(hash);
+    }
+
+    synchronized void clear() {
+        hashes.clear();
+        overflow.clear();
+    }
+}
