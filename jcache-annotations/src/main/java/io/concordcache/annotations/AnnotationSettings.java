@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.text.Switches;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -145,13 +146,13 @@ public record AnnotationSettings(
         if (text.matches("[1-9][0-9]{0,4}") && Integer.parseInt(text) <= 60_000) {
             return Duration.ofMillis(Integer.parseInt(text));
         }
-        return switch (text) {
-            case "off", "false" -> null; // YAML turns off into false
-            case "auto" -> Duration.ZERO;
-            default ->
-                throw new IllegalArgumentException(
-                        READ_TIMEOUT + " is '" + text + "'; it must be off, auto or 1 to 60000");
-        };
+        if (Switches.isOff(text)) {
+            return null;
+        }
+        if (text.equals("auto")) {
+            return Duration.ZERO;
+        }
+        throw new IllegalArgumentException(READ_TIMEOUT + " is '" + text + "'; it must be off, auto or 1 to 60000");
     }
 
     private static OnUnavailable onUnavailable(String text) {
@@ -186,11 +187,11 @@ public record AnnotationSettings(
     }
 
     private static boolean statistics(String text) {
-        return switch (text) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new IllegalArgumentException(STATISTICS + " is '" + text + "'; it must be true or false");
-        };
+        Boolean isOn = Switches.tryParse(text);
+        if (isOn == null) {
+            throw new IllegalArgumentException(STATISTICS + " is '" + text + "'; it must be true or false");
+        }
+        return isOn;
     }
 
     private static String lower(CreateCaches choice) {

@@ -36,7 +36,14 @@ class AnnotationSettingsTest {
                 .hasMessageContaining("jcache.annotations.create-caches");
         assertThatThrownBy(() -> from(Map.of("jcache.annotations.create-caches", "some")))
                 .hasMessageContaining("'some'; it must be none, generated, all");
-        assertThatThrownBy(() -> from(Map.of("jcache.annotations.statistics", "yes")))
-                .hasMessageContaining("'yes'; it must be true or false");
+        assertThatThrownBy(() -> from(Map.of("jcache.annotations.statistics", "maybe")))
+                .hasMessageContaining("'maybe'; it must be true or false");
+    }
+
+    @Test
+    void switchesHaveTheSyntaxOfTheStoresSettings() {
+        assertThat(from(Map.of(
+                        "jcache.annotations.statistics", "Yes", "jcache.annotations.read-timeout-millis", "False")))
+                .isEqualTo(new AnnotationSettings(CreateCaches.ALL, true));
     }
 }

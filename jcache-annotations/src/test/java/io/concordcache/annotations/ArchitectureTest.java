@@ -34,6 +34,7 @@ class ArchitectureTest {
                     "io.vertx.core",
                     "org.eclipse.microprofile.config",
                     "io.concordcache.raft.marshal.inspect",
+                    "io.concordcache.raft.text",
                     "io.concordcache.transactions",
                     "io.concordcache.annotations..");
 

@@ -10,6 +10,7 @@ import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.text.Switches;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -107,11 +108,22 @@ public final class Main extends ClusterCommands.CommandGroup {
                 .addSubcommand(new TransferCommands.Import())
                 .addSubcommand(new BenchCommand())
                 .addSubcommand(new AutoComplete.GenerateCompletion())
+                .registerConverter(Boolean.class, Main::isOn)
+                .registerConverter(boolean.class, Main::isOn)
                 .registerConverter(Member.class, Main::member)
                 .registerConverter(Duration.class, Main::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(new UsageErrorHandler())
                 .setExecutionExceptionHandler((failure, command, result) -> failed(command, failure));
+    }
+
+    /** An empty value is false, as in picocli's own converter. */
+    private static boolean isOn(String text) {
+        Boolean isOn = Switches.tryParse(text);
+        if (isOn == null && !text.isEmpty()) {
+            throw new CommandLine.TypeConversionException("'" + text + "' is not a boolean");
+        }
+        return Boolean.TRUE.equals(isOn);
     }
 
     private static Member member(String text) {
