@@ -5,6 +5,7 @@ import java.util.Calendar;
 import java.util.Date;
 import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.Any;
+import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.BasicType;
@@ -22,15 +23,18 @@ final class SharedStateCheck {
                     || component.getProperties().stream().anyMatch(each -> mayBeShared(metadata, each.getValue()));
         }
         return value instanceof Any
-                || Bindings.basicValues(metadata, value).anyMatch(each -> !isImmutableOrCopied(each.getType()));
+                || Bindings.basicValues(metadata, value).anyMatch(each -> !isImmutableOrCopied(each));
     }
 
-    private static boolean isImmutableOrCopied(Type type) {
+    private static boolean isImmutableOrCopied(BasicValue value) {
+        Type type = value.getType();
         Class<?> javaClass = type.getReturnedClass();
         if (ImmutableTypes.contains(javaClass)) {
             return true;
         }
-        if (!type.isMutable() || type instanceof CustomType || !(type instanceof BasicType<?> basic)) {
+        boolean hasOwnPlan =
+                !value.resolve().getMutabilityPlan().getClass().getName().startsWith("org.hibernate.");
+        if (hasOwnPlan || !type.isMutable() || type instanceof CustomType || !(type instanceof BasicType<?> basic)) {
             return false;
         }
         if (basic.getValueConverter() != null) { // the entry has the converted value

@@ -135,7 +135,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);
-        if (bytes != null) {
+        if (bytes != null && (query == null || query.snapshots().isComplete())) {
             Bytes name = key(key, session);
             BooleanSupplier send = () -> writer().offer(
                             name,

@@ -15,7 +15,6 @@ import java.util.List;
 public final class ColumnSnapshots {
     private final IdentityHashMap<Object, Object> snapshots = new IdentityHashMap<>();
 
-    /** Set by a value that cannot be encoded, which keeps the result out of the cache. */
     private boolean hasFailed;
 
     ColumnSnapshots() {}
@@ -39,6 +38,11 @@ public final class ColumnSnapshots {
         ValueTemplate template = ValueTemplate.of(marshaller, value);
         Object copy = template == null ? null : template.instance();
         return copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value));
+    }
+
+    /** Returns false if a value could not be copied, so that the result must not be cached. */
+    public boolean isComplete() {
+        return !hasFailed;
     }
 
     /** Replaces the values in a result that Hibernate has built for the cache. */

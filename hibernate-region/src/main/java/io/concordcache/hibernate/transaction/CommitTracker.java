@@ -62,7 +62,8 @@ final class CommitTracker {
             session.getEventListenerManager().addListener(new SessionEventListener() {
                 @Override
                 public void end() {
-                    if (mayHaveCommitted()) {
+                    // A session that closes with its commit does so before Hibernate reports that.
+                    if (phase != Phase.COMMITTING && mayHaveCommitted()) {
                         onUnreportedEnd.run();
                     }
                 }
@@ -121,13 +122,16 @@ final class CommitTracker {
                 afterFailure(ifEnded, ifUnknown);
             };
         } else {
-            (phase == Phase.UNANSWERED || (mayHaveCommitted() && hasRollbackFailed()) ? ifUnknown : ifEnded).run();
+            (phase == Phase.UNANSWERED || (mayHaveCommitted() && isLeftOpen()) ? ifUnknown : ifEnded).run();
         }
     }
 
-    /** The connection is then lost, and a procedure may still be running. */
-    private boolean hasRollbackFailed() {
-        return session.getTransactionCoordinator().getTransactionDriverControl().getStatus()
-                == TransactionStatus.FAILED_ROLLBACK;
+    /** After a failed rollback a procedure may still be running, and a supplied connection outlives its session. */
+    private boolean isLeftOpen() {
+        TransactionStatus status = session.getTransactionCoordinator()
+                .getTransactionDriverControl()
+                .getStatus();
+        return status == TransactionStatus.FAILED_ROLLBACK
+                || (status == TransactionStatus.ACTIVE && ConnectionObserver.isProvided(session));
     }
 }

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 
 /** What a statement may do to the transaction in which it runs. */
@@ -19,11 +20,9 @@ enum SqlEffect {
             "select|insert|update|delete|merge|replace|with|values|show|explain|savepoint|release|rollback|call next value");
     private static final Pattern COMMIT = keywords("commit");
     private static final Pattern POSTGRESQL_END = keywords("end|prepare\\s+transaction");
-    private static final Pattern DDL = keywords("truncate|create|alter|drop|rename");
-
-    /** Hibernate runs these for bulk statements on several tables. */
-    private static final Pattern TEMPORARY_DDL =
-            keywords("(?:create|drop)\\s+temporary|create\\b.*\\btransactional\\s*$");
+    private static final Pattern DDL =
+            keywords("truncate|create|alter|drop|rename|comment|grant|revoke|analyze|optimize");
+    private static final Pattern TEMPORARY_DDL = keywords("(?:create|drop)\\s+temporary");
 
     private static Pattern keywords(String alternatives) {
         return Pattern.compile("(?i)[(\\s]*+(?:" + alternatives + ")\\b");
@@ -55,7 +54,8 @@ enum SqlEffect {
     private static SqlEffect ofStatement(String code, Dialect dialect) {
         if (code.isBlank()
                 || DML.matcher(code).lookingAt()
-                || TEMPORARY_DDL.matcher(code).lookingAt()) {
+                || (dialect instanceof MySQLDialect
+                        && TEMPORARY_DDL.matcher(code).lookingAt())) {
             return NONE;
         }
         if (COMMIT.matcher(code).lookingAt()) {

@@ -249,6 +249,7 @@ class HealingTest extends BankFixture {
         other.getCache().evictAllRegions();
 
         assertThat(other.<String>fromTransaction(query::apply)).isEqualTo("new");
-        assertThat(Databases.selects(other, () -> other.inTransaction(query::apply))).isZero();
+        assertThat(Databases.selects(other, () -> other.inTransaction(query::apply)))
+                .isZero();
     }
 }

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.store.CacheStore;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +115,33 @@ class ImplicitCommitTest extends BankFixture {
         assertChangesAreSeen(other);
         assertThat(text(node)).isEqualTo("old");
         await().pollDelay(Duration.ZERO).until(() -> selects(BankFixture::readAll) == 0);
+    }
+
+    /** Hibernate closes such a session before it reports the commit. */
+    @Test
+    void aSessionThatClosesWithItsCommitLeavesNoLock() {
+        openWarm(Map.of());
+        Session session = node.withOptions().autoClose(true).openSession();
+        session.beginTransaction();
+        flushChanges(session);
+        Commit.PROCEDURE.work.accept(session);
+        session.getTransaction().commit();
+        await().pollDelay(Duration.ZERO).until(() -> selects(BankFixture::readAll) == 0);
+        assertChangesAreSeen(other);
+    }
+
+    @Test
+    void aSuppliedConnectionMayCommitAfterItsSessionHasClosed() throws SQLException {
+        openWarm(Map.of());
+        try (Connection connection = DriverManager.getConnection(url)) {
+            try (Session session = node.withOptions().connection(connection).openSession()) {
+                session.beginTransaction();
+                flushChanges(session);
+            }
+            assertBalance(100);
+            connection.commit();
+        }
+        assertChangesAreSeen(other);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.sharing;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
@@ -24,13 +26,15 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.Mutability;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 import org.hibernate.type.SqlTypes;
+import org.hibernate.type.descriptor.java.MutableMutabilityPlan;
 
 /** Entities with a mutable object in each place where a mapping allows one. */
 final class MutableEntities {
-    static final Class<?>[] ALL = {Document.class, Seat.class, Day.class, Gate.class, Memo.class};
+    static final Class<?>[] ALL = {Document.class, Seat.class, Day.class, Gate.class, Bill.class, Memo.class};
 
     private MutableEntities() {}
 
@@ -98,6 +102,9 @@ final class MutableEntities {
 
         @JdbcTypeCode(SqlTypes.JSON)
         Map<String, Object> properties = new HashMap<>(Map.of("colors", new ArrayList<>(List.of("red"))));
+
+        @JdbcTypeCode(SqlTypes.JSON)
+        JsonNode outline = JsonNodeFactory.instance.objectNode().put("pages", 1);
 
         String[] tags = {"a", "b"};
         byte[] digest = {1};
@@ -206,6 +213,37 @@ final class MutableEntities {
         long id;
 
         Counter visitors = new Counter();
+    }
+
+    static class ShallowPlan extends MutableMutabilityPlan<List<Money>> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected List<Money> deepCopyNotNull(List<Money> fees) {
+            return new ArrayList<>(fees);
+        }
+    }
+
+    static class FeesConverter implements AttributeConverter<List<Money>, Integer> {
+        @Override
+        public Integer convertToDatabaseColumn(List<Money> fees) {
+            return fees.get(0).cents;
+        }
+
+        @Override
+        public List<Money> convertToEntityAttribute(Integer cents) {
+            return new ArrayList<>(List.of(new Money(cents)));
+        }
+    }
+
+    @Entity(name = "Bill")
+    static class Bill {
+        @Id
+        long id;
+
+        @Convert(converter = FeesConverter.class)
+        @Mutability(ShallowPlan.class)
+        List<Money> fees = new ArrayList<>(List.of(new Money(1)));
     }
 
     /** A commit caches it. */

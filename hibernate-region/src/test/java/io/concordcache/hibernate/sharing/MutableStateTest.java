@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.sharing.MutableEntities.Bill;
 import io.concordcache.hibernate.sharing.MutableEntities.Day;
 import io.concordcache.hibernate.sharing.MutableEntities.Document;
 import io.concordcache.hibernate.sharing.MutableEntities.Gate;
@@ -52,6 +53,7 @@ class MutableStateTest {
         FIND_BY_COMPOSITE_ID(session -> with(SeatId.of(1), id -> session.find(Seat.class, id))),
         FIND_BY_DATE(session -> with(MutableEntities.date(), id -> session.find(Day.class, id))),
         FIND_WITH_A_CALLBACK(session -> session.find(Memo.class, 0L)),
+        FIND_WITH_A_SHALLOW_PLAN(session -> session.find(Bill.class, 0L)),
         FIND_WITHOUT_A_TEMPLATE(session -> session.find(Gate.class, 0L)),
         QUERY_WITHOUT_A_TEMPLATE(session -> query(session, "from Gate").list()),
         NATURAL_ID(session -> session.bySimpleNaturalId(Seat.class).load("seat 1")),
@@ -149,7 +151,7 @@ class MutableStateTest {
         Document document = new Document();
         document.seat = Seat.at(1);
         document.days.add(new Day());
-        Object[] all = {Seat.at(2), document.seat, document.days.get(0), document, new Gate(), new Memo()};
+        Object[] all = {Seat.at(2), document.seat, document.days.get(0), document, new Gate(), new Bill(), new Memo()};
         Stream.of(all).forEach(session::persist);
         return all;
     }

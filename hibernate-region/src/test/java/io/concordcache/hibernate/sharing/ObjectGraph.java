@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.sharing;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -74,6 +75,8 @@ final class ObjectGraph {
             all.clear();
         } else if (value instanceof Map<?, ?> map) {
             map.clear();
+        } else if (value instanceof ObjectNode tree) {
+            tree.removeAll();
         }
         try {
             for (Field field : fields(value)) {

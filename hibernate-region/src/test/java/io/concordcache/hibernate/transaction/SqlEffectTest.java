@@ -2,8 +2,10 @@ package io.concordcache.hibernate.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.hibernate.dialect.H2Dialect;
 import org.hibernate.dialect.MariaDBDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,5 +28,11 @@ class SqlEffectTest {
     void theStrongestStatementCounts(String sql, SqlEffect onMariaDb, SqlEffect onPostgresql) {
         assertThat(SqlEffect.of(sql, new MariaDBDialect())).isEqualTo(onMariaDb);
         assertThat(SqlEffect.of(sql, new PostgreSQLDialect())).isEqualTo(onPostgresql);
+    }
+
+    @Test
+    void aTemporaryTableCommitsOnH2() {
+        assertThat(SqlEffect.of("create temporary table t (a int)", new H2Dialect()))
+                .isEqualTo(SqlEffect.COMMITS);
     }
 }

@@ -125,9 +125,7 @@ public final class TemplateCompiler {
     private boolean visitJdk(Object object, Step step) {
         Content content = JdkContainers.contentOf(object);
         if (content == null) {
-            UnaryOperator<Object> cloner = cloner(object);
-            Object prototype = cloner.apply(object);
-            define(step, (none, parts) -> cloner.apply(prototype), new Object[0]);
+            defineClone(step, object, cloner(object));
             return false;
         }
         if (content.kind() == Kind.UNMODIFIABLE_VIEW && holdsOnlyImmutables(requireNonNull(content.parts()[0]))) {
@@ -138,6 +136,11 @@ public final class TemplateCompiler {
         }
         define(step, content.rebuilder(), content.parts());
         return false;
+    }
+
+    private void defineClone(Step step, Object object, UnaryOperator<Object> cloner) {
+        Object prototype = cloner.apply(object);
+        define(step, (none, parts) -> cloner.apply(prototype), new Object[0]);
     }
 
     private boolean visitContent(Content content) {
@@ -182,6 +185,10 @@ public final class TemplateCompiler {
     private boolean visitOther(Object object, Step step) {
         if (LibraryClassAllowList.isImmutableCollection(object.getClass())) {
             return requireShared(visitAll(elementsAndComparator(object)));
+        }
+        if (mayCopy && JsonTrees.isContainer(object.getClass())) {
+            defineClone(step, object, JsonTrees.cloner(object.getClass()));
+            return false;
         }
         FieldLayout layout = FieldLayout.of(object.getClass());
         if (layout.isOpaque() || (layout.hasHooks() && !layout.isFinal())) {
