@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ final class LockedEntries {
     }
 
     boolean wasFlushed(LockTarget place, Bytes value) {
-        return value.equals(flushed.get(place));
+        return Objects.equals(value, flushed.get(place));
     }
 
     void recordVersion(LockTarget place, long rowVersion) {
