@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
-    <!-- without the names of local variables, which keeps the small client below 5 MB -->
+    <!-- without the names of local variables, which makes the small client smaller -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- The tags of the run with the beta of Hibernate 8. -->
     <test.preview.groups>preview</test.preview.groups>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.concordcache.serialization</module.name>
-    <!-- without the names of local variables, which keeps the small client below 5 MB -->
+    <!-- without the names of local variables, which makes the small client smaller -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
   </properties>
 

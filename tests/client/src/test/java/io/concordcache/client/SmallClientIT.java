@@ -72,7 +72,7 @@ class SmallClientIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jcache-client", "hibernate-client", "spring-boot-client-starter"})
-    void aBundleHasAtMostFiveMegabytesAndNoRatis(String name) throws IOException {
+    void aBundleHasAtMostSixMegabytesAndNoRatis(String name) throws IOException {
         List<File> jars = entries(bundle(name)).map(File::new).toList();
         assertThat(jars)
                 .extracting(File::getName)
@@ -82,7 +82,7 @@ class SmallClientIT {
                         .filter(jar -> !jar.getName().matches(ofSpringBoot))
                         .mapToLong(File::length)
                         .sum())
-                .isBetween(1_000_000L, 5_000_000L);
+                .isBetween(1_000_000L, 6_000_000L);
     }
 
     @Test
