@@ -243,13 +243,14 @@ class HealingTest extends BankFixture {
                 .setCacheable(true)
                 .setCacheRegion("notes")
                 .getSingleResult();
-        await().pollDelay(Duration.ZERO).until(() -> selects(query::apply) == 0);
+        await().pollDelay(Duration.ZERO)
+                .until(() -> Databases.selects(node, () -> node.fromTransaction(query::apply)) == 0);
         sql(OUTSIDE_CHANGE);
 
         other.getCache().evictAllRegions();
 
         assertThat(other.<String>fromTransaction(query::apply)).isEqualTo("new");
-        assertThat(Databases.selects(other, () -> other.inTransaction(query::apply)))
+        assertThat(Databases.selects(other, () -> other.fromTransaction(query::apply)))
                 .isZero();
     }
 }
