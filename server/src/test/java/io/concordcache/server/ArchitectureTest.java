@@ -32,6 +32,7 @@ class ArchitectureTest {
                     "io.concordcache.raft.settings",
                     "io.concordcache.raft.shard..",
                     "io.concordcache.raft.store",
+                    "io.concordcache.raft.text",
                     "io.concordcache.raft.tls");
 
     @ArchTest
