@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,7 @@ public final class AnnotatedCall {
             return;
         }
         if (committing == null) {
-            afterUnknownOutcome();
+            afterUnknownOutcome(CacheTarget::mayHoldResults);
         } else {
             coordinator.afterUnknownOutcome(committing);
         }
@@ -126,10 +127,14 @@ public final class AnnotatedCall {
     }
 
     void afterUnknownOutcome() {
+        afterUnknownOutcome(target -> true);
+    }
+
+    private void afterUnknownOutcome(Predicate<CacheTarget> isAffected) {
         hasSilentRollback = true; // the method may catch the exception
         CacheTransaction holder = enclosing == null ? ownTransaction() : enclosing;
         BiConsumer<CacheTarget, @Nullable Object> lock = (target, key) -> {
-            if (holder.reserveResults(target, key) || enclosing == null) {
+            if (isAffected.test(target) && (holder.reserveResults(target, key) || enclosing == null)) {
                 holder.markInDoubt();
             }
         };

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
@@ -99,7 +100,7 @@ final class CacheChanges {
         if (own instanceof GuardedPut put) {
             found = put.value.toRead();
         } else if (own instanceof DeferredPut put) {
-            found = PendingValue.copyForReader(put.object, access, contexts);
+            found = put.object;
         } else if (own instanceof Loaded loaded) {
             found = loaded.ageMillis() < loaded.ttlMillis && loaded.isCurrent.getAsBoolean()
                     ? loaded.value.toRead()
@@ -139,8 +140,17 @@ final class CacheChanges {
                 && removal.key != null
                 && removal.kind == Eviction.PRECAUTION
                 && !values.containsKey(id)
-                && target.isDirectPut(access, id)) {
+                && mayBeDirectPut(id)) {
             keepStored(id);
+        }
+    }
+
+    /** An outage must not keep the transaction from releasing its lock. */
+    private boolean mayBeDirectPut(Object id) {
+        try {
+            return target.isDirectPut(access, id);
+        } catch (CacheException e) {
+            return true;
         }
     }
 
@@ -180,6 +190,7 @@ final class CacheChanges {
         if (access.writesThrough()) {
             access.callWriter(key, value); // it takes part in the transaction, and may store something else
         } else if (isCacheable.test(value)) {
+            target.recordResult(access, key, value);
             values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp, isCacheable));
         }
     }

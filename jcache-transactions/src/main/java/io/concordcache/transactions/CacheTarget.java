@@ -59,7 +59,9 @@ public abstract class CacheTarget {
     private final String name;
     private final AtomicBoolean hasWarned;
 
-    /** Null until the first direct put. */
+    private volatile boolean hasDirectPuts;
+
+    /** Null until its first use. */
     private volatile @Nullable DirectPutTracker directPuts;
 
     /** @param hasWarned whether an uncacheable key or value was reported */
@@ -78,7 +80,7 @@ public abstract class CacheTarget {
     protected abstract void invalidateLater(@Nullable Object key);
 
     final boolean hasDirectPuts() {
-        return directPuts != null;
+        return hasDirectPuts;
     }
 
     final synchronized DirectPutTracker directPuts() {
@@ -89,10 +91,41 @@ public abstract class CacheTarget {
 
     /** Precedes a put by the application itself, which may be unable to load the value again. It is not evicted as a precaution. */
     public final void recordDirectPut(CacheAccess access, Object key, @Nullable Object value) {
-        DirectPutTracker puts = directPuts();
-        puts.add(ConcordAccessOrigins.hash(access, key));
-        if (value != null && !isNullValue(value)) {
-            puts.addValueClass(value.getClass());
+        directPuts().add(ConcordAccessOrigins.hash(access, key));
+        recordDirectValue(access, value);
+    }
+
+    /** Precedes a direct put that may store nothing. */
+    public final void recordDirectValue(CacheAccess access, @Nullable Object value) {
+        boolean isNewClass =
+                value != null && !isNullValue(value) && directPuts().addValueClass(value.getClass());
+        hasDirectPuts = true;
+        if (isNewClass && value != null && ConcordAccessOrigins.isResultClass(access, value.getClass())) {
+            onAmbiguousClass(value.getClass());
+        }
+    }
+
+    /** Is called once for a class that both direct puts and annotated methods store. */
+    protected void onAmbiguousClass(Class<?> type) {}
+
+    /** Returns whether the adapter reports direct puts, which must then be told from results. */
+    protected boolean tracksOrigins() {
+        return false;
+    }
+
+    /** Returns false if no method of this application stores results in the cache, so that all entries may be direct puts. Never fails. */
+    final boolean mayHoldResults() {
+        try {
+            return !tracksOrigins() || Objects.equals(open(ConcordAccessLimits::holdsMethodResults), true);
+        } catch (RuntimeException e) {
+            return true;
+        }
+    }
+
+    /** Precedes the storing of a value that can be loaded again. */
+    final void recordResult(CacheAccess access, Object key, Object value) {
+        if (tracksOrigins() && !isNullValue(value)) {
+            directPuts().addResult(ConcordAccessOrigins.hash(access, key));
         }
     }
 
@@ -103,7 +136,7 @@ public abstract class CacheTarget {
 
     /** Precedes a removal, or a change by an annotation. */
     final void forgetDirectPut(CacheAccess access, @Nullable Object key) {
-        DirectPutTracker puts = directPuts;
+        DirectPutTracker puts = hasDirectPuts ? directPuts : null;
         if (puts != null && key == null) {
             puts.clear();
         } else if (puts != null && key != null) {
@@ -113,8 +146,7 @@ public abstract class CacheTarget {
 
     /** Returns whether the entry with this {@link CacheAccess#id} may have been put directly. */
     final boolean isDirectPut(CacheAccess access, Object id) {
-        DirectPutTracker puts = directPuts;
-        return puts != null && ConcordAccessOrigins.isDirect(access, id, puts);
+        return hasDirectPuts && ConcordAccessOrigins.isDirect(access, id, directPuts());
     }
 
     /** Like {@link #put}, by the application itself. */
@@ -178,6 +210,7 @@ public abstract class CacheTarget {
         return replace(key, access -> {
             forgetDirectPut(access, key);
             if (isCacheable(access, key, value)) {
+                recordResult(access, key, value);
                 return put.test(access);
             }
             if (access.writesThrough()) {

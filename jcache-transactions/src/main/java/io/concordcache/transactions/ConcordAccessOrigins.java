@@ -30,17 +30,24 @@ final class ConcordAccessOrigins {
                 || resultsAmong(List.of((Bytes) id), concord.support(), puts).isEmpty();
     }
 
-    /** Drops the keys of direct puts. Reads the entries only if some direct values have a class that no method returns. */
+    /** Drops the keys of direct puts. Reads the entries whose origin is not known. */
     static List<Bytes> resultsAmong(List<Bytes> keys, AnnotationSupport support, DirectPutTracker puts) {
         List<Bytes> others =
                 keys.stream().filter(key -> !puts.contains(hash(key))).toList();
-        List<Class<?>> classes = puts.valueClasses().stream()
-                .filter(type -> !support.isResultClass(type))
-                .toList();
-        if (others.isEmpty() || classes.isEmpty()) {
+        List<Class<?>> classes = puts.valueClasses();
+        List<Bytes> unknown =
+                others.stream().filter(key -> !puts.isResult(hash(key))).toList();
+        if (unknown.isEmpty() || classes.isEmpty()) {
             return others;
         }
-        Set<Bytes> direct = Set.copyOf(support.keysWithValue(others, value -> classes.contains(value.getClass())));
+        Set<Bytes> direct = Set.copyOf(support.keysWithValue(unknown, value -> classes.contains(value.getClass())));
         return others.stream().filter(key -> !direct.contains(key)).toList();
+    }
+
+    /** Returns whether an annotated method may store objects of this class too. */
+    static boolean isResultClass(CacheAccess access, Class<?> type) {
+        return access instanceof ConcordAccess concord
+                && concord.support().holdsMethodResults()
+                && concord.support().isResultClass(type);
     }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells the entries of one cache that the application has put itself, and may be unable to load again, from the results of annotated methods.
- * An entry does not record its origin, so those of other instances are recognized only by their classes. Keys are hashed, and a collision
- * counts as a direct put. Thread-safe.
+ * An entry does not record its origin, so those of other instances are recognized by their classes, unless a method of this instance
+ * has stored a result under the key. Keys are hashed. Thread-safe.
  */
 final class DirectPutTracker {
     private static final int MAX_HASHES = 10_000;
@@ -21,8 +21,20 @@ final class DirectPutTracker {
     /** The keys beyond {@link #MAX_HASHES}. They share bits, so only a clear forgets them. */
     private final BitSet overflow = new BitSet(0);
 
-    void addValueClass(Class<?> type) {
-        valueClasses.add(type);
+    private final KeyHashSet results = new KeyHashSet();
+
+    /** Returns whether the class is new. */
+    boolean addValueClass(Class<?> type) {
+        return valueClasses.add(type);
+    }
+
+    synchronized void addResult(int hash) {
+        results.add(hash);
+    }
+
+    /** Returns whether a method has stored a result under the key since its last direct put, so that the key has a source. */
+    synchronized boolean isResult(int hash) {
+        return results.contains(hash);
     }
 
     List<Class<?>> valueClasses() {
@@ -30,6 +42,7 @@ final class DirectPutTracker {
     }
 
     synchronized void add(int hash) {
+        results.remove(hash);
         if (hashes.size() < MAX_HASHES) {
             hashes.add(hash);
         } else if (!hashes.contains(hash)) {
@@ -38,7 +51,7 @@ final class DirectPutTracker {
     }
 
     synchronized boolean contains(int hash) {
-        return hashes.contains(hash) || overflow.get(hash & OVERFLOW_MASK);
+        return hashes.contains(hash) || (overflow.get(hash & OVERFLOW_MASK) && !results.contains(hash));
     }
 
     synchronized void remove(int hash) {

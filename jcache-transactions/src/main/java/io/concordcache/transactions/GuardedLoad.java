@@ -161,6 +161,7 @@ public final class GuardedLoad {
                 : !request.target.prepareRefresh(access, request.key, value)) {
             return false;
         }
+        request.target.recordResult(access, request.key, value);
         long stamp = backdatedStamp();
         boolean isBackdated = stamp != sourceStamp;
         CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;

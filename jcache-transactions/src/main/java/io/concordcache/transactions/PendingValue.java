@@ -4,7 +4,6 @@ import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +77,7 @@ final class PendingValue {
     @Nullable
     Object toRead() {
         if (origin != Origin.LOAD) {
-            if (keepsIdentity(value, entities, access)) {
+            if (keepsIdentity()) {
                 return toStore();
             }
             return state() == State.NONE ? null : returned.restore();
@@ -87,16 +86,8 @@ final class PendingValue {
         return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
     }
 
-    /** Like {@link #toRead}, for an object that is stored as it is at the commit. */
-    static @Nullable Object copyForReader(Object value, CacheAccess access, PersistenceContexts contexts) {
-        Supplier<@Nullable Object> copies = keepsIdentity(value, EntityTracker.of(value, contexts, MIN_NODES), access)
-                ? null
-                : access.copies(value);
-        return copies == null ? value : copies.get();
-    }
-
     /** A transaction has one instance of an entity also without a cache, and would lose the edits of a copy. */
-    private static boolean keepsIdentity(Object value, @Nullable EntityTracker entities, CacheAccess access) {
+    private boolean keepsIdentity() {
         return (entities != null && entities.mayHaveEntities()) || access.mayShare(value);
     }
 

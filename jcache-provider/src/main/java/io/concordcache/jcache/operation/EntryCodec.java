@@ -31,7 +31,8 @@ public final class EntryCodec<K, V> {
     /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
     private static final int MAX_WARNINGS = 100;
 
-    private static final String DECLARE_TYPE = "Declare the type with ConcordCacheManager.declareValueType";
+    private static final String DECLARE_TYPE =
+            "Declare the type with ConcordCacheManager.declareValueType, or clear the cache if its type has changed";
 
     private final String cacheName;
     private final Class<K> keyType;

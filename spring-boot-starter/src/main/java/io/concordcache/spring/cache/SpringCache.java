@@ -5,6 +5,7 @@ import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.Versioned;
+import io.concordcache.raft.log.Log;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
@@ -309,10 +310,13 @@ final class SpringCache extends JCacheCache {
             put(key, value);
             return null;
         }
-        cache.run(opened -> target.recordDirectPut(CacheAccess.of(opened), key, value));
+        cache.run(opened -> target.recordDirectValue(CacheAccess.of(opened), value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
         var unused = transactions.coordinator().storeNow(transaction, target, key, () -> {
             present.set(super.putIfAbsent(key, value));
+            if (present.get() == null) {
+                cache.run(opened -> target.recordDirectPut(CacheAccess.of(opened), key, value));
+            }
             return present.get() == null;
         });
         return present.get();
@@ -373,6 +377,24 @@ final class SpringCache extends JCacheCache {
         @Override
         protected OnUnstorable onUnstorable() {
             return transactions.errors().onUnstorable();
+        }
+
+        @Override
+        protected boolean tracksOrigins() {
+            return true;
+        }
+
+        @Override
+        protected void onAmbiguousClass(Class<?> type) {
+            if (manager.store().isClustered()) {
+                Log.of(SpringCache.class)
+                        .warn(
+                                "Cache '{}' gets values of {} from both direct puts and annotated methods, so this instance cannot tell which of them others have stored."
+                                        + " If an evicting method throws after a repository has committed, such an entry stays. Make those methods @Transactional, or use"
+                                        + " separate caches (see docs/transactions.md)",
+                                getName(),
+                                type.getName());
+            }
         }
 
         @Override

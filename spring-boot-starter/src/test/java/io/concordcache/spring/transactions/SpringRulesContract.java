@@ -10,6 +10,7 @@ import io.concordcache.spring.Boot;
 import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -378,12 +379,47 @@ abstract class SpringRulesContract extends TransactionRulesContract {
             for (BiConsumer<String, Runnable> write : List.<BiConsumer<String, Runnable>>of(
                     bean::evict, (key, body) -> bean.put(key, "new", body), (key, body) -> bean.clear(body))) {
                 String key = newKey();
-                read(key, "old");
+                bean.get(key, () -> "old");
+                cache.putIfAbsent(key, "not stored");
                 commitAndThrow(bean, write, key, () -> read(key, "old"));
                 assertThat(read(key, "new")).isEqualTo("new");
                 assertThat(cache.get("unrelated", String.class)).isEqualTo("direct");
             }
         }
+    }
+
+    @Test
+    public void aDirectPutOfAnotherClassDoesNotWeakenTheEvictionOfAnotherInstancesResult() {
+        var context = startContext(manager);
+        SpringMethods bean = context.getBean(SpringMethods.class);
+        context.getBean(JCacheCacheManager.class).getCache("names").put(newKey(), 1);
+        String key = newKey();
+        spring.name(key, "old");
+        commitAndThrow(bean, bean::rename, key, NOTHING);
+        assertThat(spring.name(key, "new")).isEqualTo("new");
+    }
+
+    @Test
+    public void anotherInstancesDirectPutOfAResultsClassSurvives() {
+        Cache names = caches.getCache("names");
+        names.put(newKey(), "direct");
+        String key = newKey();
+        manager.getCache("names").put(key, "token");
+        commitAndThrow(spring, spring::rename, key, NOTHING);
+        commitAndThrow(spring, spring::renameAll, key, NOTHING);
+        assertThat(names.get(key, String.class)).isEqualTo("token");
+    }
+
+    @Test
+    public void aLostConnectionRemovesNothingFromACacheWithoutResults() {
+        SpringMethods bean = startContext(manager).getBean(SpringMethods.class);
+        String user = newKey();
+        counters().put(user, 3);
+        assertThatThrownBy(() -> bean.logIn(user, () -> {
+                    throw new IllegalStateException(new SQLException("no answer", "08006"));
+                }))
+                .hasRootCauseMessage("no answer");
+        assertThat(counters().get(user, Integer.class)).isEqualTo(3);
     }
 
     @Test
@@ -393,7 +429,9 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         String key = newKey();
         context.getBean(JCacheCacheManager.class).getCache("prices").put(key, "preloaded");
 
-        bean.evictEarly(key, () -> bean.newTransaction(() -> read(key, "old")));
+        // Without a lock, another instance's load is stored, and looks like a direct put.
+        SpringMethods reader = hasSoftLocks() ? spring : bean;
+        bean.evictEarly(key, () -> bean.newTransaction(() -> elsewhere(() -> reader.get(key, () -> "old"))));
 
         assertThat(read(key, "new")).isEqualTo("new");
     }
@@ -440,7 +478,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
     }
 
     @Test
-    public void aTransactionAwarePutSharesNeitherItsKeyNorItsValue() {
+    public void aTransactionAwarePutKeepsItsKeyAndStoresTheEditsOfItsTransaction() {
         caches.setTransactionAware(true);
         String id = newKey();
         methods.newTransaction(() -> {
@@ -449,6 +487,6 @@ abstract class SpringRulesContract extends TransactionRulesContract {
             counters().get(key, List.class).clear();
             key.clear();
         });
-        assertThat(counters().get(mutable(id), Object.class)).isEqualTo(List.of("put"));
+        assertThat(counters().get(mutable(id), Object.class)).isEqualTo(List.of());
     }
 }
