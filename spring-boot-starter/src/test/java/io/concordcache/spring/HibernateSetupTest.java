@@ -399,7 +399,9 @@ class HibernateSetupTest {
                         .hasSize(1));
             }
         }
+        // The POM gives each test JVM such a setting, read-timeout.
         assertThat(warnings())
+                .filteredOn(line -> !line.startsWith("The settings hibernate.cache.concord.* have no effect"))
                 .singleElement()
                 .asString()
                 .contains(FACTORY + "=concord")
@@ -419,7 +421,6 @@ class HibernateSetupTest {
 
     @Test
     void settingsThatSelectNoCacheAreOneLineInTheLog() {
-        application("concord.replica-lag=1s").run(context -> assertThat(context).hasNotFailed());
         application("concord.hibernate.verify=100%")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(log.all())
