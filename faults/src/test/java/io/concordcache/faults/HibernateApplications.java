@@ -1,6 +1,7 @@
 package io.concordcache.faults;
 
 import io.concordcache.hibernate.stress.Stress;
+import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.store.Member;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -31,6 +33,9 @@ final class HibernateApplications implements AutoCloseable {
     private final Path logs;
     private final Path directory;
     private final List<Running> running = new ArrayList<>();
+    /** Is outside the output directory, which the database's user may be unable to reach. */
+    private final Path databaseDirectory =
+            Path.of(System.getProperty("java.io.tmpdir"), "concord-faults-" + UUID.randomUUID());
 
     /** Uses one spare host for the database, and each remaining one for an application. */
     HibernateApplications(NodeProcesses nodes, long seed, Path logs, Path directory) {
@@ -96,7 +101,7 @@ final class HibernateApplications implements AutoCloseable {
     void startDatabase() {
         if (count() > 0) {
             int host = nodes.otherHosts().get(0);
-            awaitUp(start("database", host, Stress.database(databaseHost())));
+            awaitUp(start("database", host, Stress.database(databaseHost(), databaseDirectory)));
             Running tables = start("tables", host, Stress.tables(databaseHost()));
             awaitUp(tables);
             synchronized (this) {
@@ -196,5 +201,10 @@ final class HibernateApplications implements AutoCloseable {
             end(running.get(0));
         }
         running.clear();
+        try {
+            Disks.delete(databaseDirectory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -17,7 +17,6 @@ public interface DatabaseServer extends AutoCloseable {
     /** Starts a server in an empty directory, whose parents all users can enter. */
     static DatabaseServer start(Database database, Path directory) throws IOException {
         return switch (database) {
-            case H2 -> throw new IllegalArgumentException("H2 needs no server");
             case POSTGRESQL, NEWEST_POSTGRESQL -> new PostgresqlServer(database, directory);
             case MARIADB, MYSQL -> new MysqlServer(database, directory);
         };

@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands that start database servers. Each prints the line "up", and exits when its standard input closes. */
+/**
+ * The commands that start database servers. Each prints the line "up", and exits when its standard input closes. H2 is
+ * not among them: under concurrent inserts, deletes and rollbacks of one key, versions 2.4 and 2.5 lose committed rows,
+ * which a history check reports as stale reads.
+ */
 public enum Database {
-    H2,
     POSTGRESQL,
     NEWEST_POSTGRESQL,
     MARIADB,
@@ -80,7 +83,6 @@ public enum Database {
 
     public boolean isInstalled() {
         return switch (this) {
-            case H2 -> true;
             case POSTGRESQL, NEWEST_POSTGRESQL -> Files.exists(programs().resolve("initdb"));
             case MARIADB -> Files.exists(programs().resolve("mariadbd"));
             case MYSQL -> Files.exists(programs().resolve("mysqld"));
@@ -93,7 +95,6 @@ public enum Database {
 
     private Path programs() {
         return switch (this) {
-            case H2 -> throw new IllegalStateException("H2 is on the class path");
             case POSTGRESQL -> {
                 File parent = new File("/usr/lib/postgresql");
                 yield Stream.ofNullable(parent.listFiles())
@@ -112,7 +113,6 @@ public enum Database {
 
     public List<String> command(String address, Path directory) {
         return switch (this) {
-            case H2 -> StressCluster.java(List.of(), "h2", "9092");
             case POSTGRESQL, NEWEST_POSTGRESQL -> script(INIT_POSTGRESQL + RUN_POSTGRESQL, address, 5432, directory);
             case MARIADB -> script(INIT_MARIADB + RUN_MYSQL, address, 3306, directory);
             case MYSQL -> script(INIT_MYSQL + RUN_MYSQL, address, 3306, directory);
@@ -164,7 +164,6 @@ public enum Database {
     public String url(String address, String database, String user) {
         String rest = "://" + address + "/" + database + "?user=" + user;
         return switch (this) {
-            case H2 -> "jdbc:h2:tcp://" + address + ":9092/mem:" + database + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=5000";
             case POSTGRESQL, NEWEST_POSTGRESQL -> "jdbc:postgresql" + rest;
             case MARIADB -> "jdbc:mariadb" + rest;
             case MYSQL -> "jdbc:mysql" + rest + "&sslMode=DISABLED";

@@ -31,14 +31,14 @@ public final class Stress {
         void hits(long count);
     }
 
-    /** Returns the command that starts the database server. */
-    public static List<String> database(String host) {
-        return Database.H2.command(host, Path.of(""));
+    /** Returns the command that starts the database server in a directory whose parents all users can enter. */
+    public static List<String> database(String host, Path directory) {
+        return Database.POSTGRESQL.command(host, directory);
     }
 
     /** Returns the command that creates the tables in the database on a host, and exits. */
     public static List<String> tables(String host) {
-        return StressCluster.java(List.of(), "tables", Database.H2.url(host), String.valueOf(ROWS));
+        return StressCluster.java(List.of(), "tables", Database.POSTGRESQL.url(host), String.valueOf(ROWS));
     }
 
     /** Returns the command that starts an application, which appends its observations to {@code notes}. */
@@ -47,7 +47,7 @@ public final class Stress {
                 List.of(),
                 "application",
                 store.toString(),
-                Database.H2.url(host),
+                Database.POSTGRESQL.url(host),
                 notes.toString(),
                 String.valueOf(ROWS),
                 Canary.NONE.toString(),

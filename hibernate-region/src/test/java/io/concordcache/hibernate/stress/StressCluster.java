@@ -228,7 +228,7 @@ final class StressCluster implements AutoCloseable {
     }
 
     private boolean isUnprivileged() {
-        return database != Database.H2 && workload != Workload.WITH_SQL;
+        return workload != Workload.WITH_SQL;
     }
 
     private String url() {

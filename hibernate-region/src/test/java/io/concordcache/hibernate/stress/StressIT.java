@@ -45,10 +45,8 @@ class StressIT {
     private Path databaseDirectory;
 
     static List<Database> databases() {
-        String which = System.getProperty("stress.database", "h2");
-        return which.equals("both")
-                ? List.of(Database.H2, Database.POSTGRESQL)
-                : List.of(Database.valueOf(which.toUpperCase(Locale.ROOT)));
+        String which = System.getProperty("stress.database", "postgresql");
+        return List.of(Database.valueOf(which.toUpperCase(Locale.ROOT)));
     }
 
     @ParameterizedTest
@@ -117,9 +115,8 @@ class StressIT {
             names = {"NONE", "NO_LAG_CHECK"})
     @Tag("long")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
-        StressCluster applications = canary == Canary.NO_REPLICA_LAG
-                ? open(Database.POSTGRESQL, Workload.WITH_REPLICA, canary)
-                : open(Database.H2, Workload.HIBERNATE, canary);
+        Workload workload = canary == Canary.NO_REPLICA_LAG ? Workload.WITH_REPLICA : Workload.HIBERNATE;
+        StressCluster applications = open(Database.POSTGRESQL, workload, canary);
         List<String> wrong = List.of();
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CANARY_SECONDS);

@@ -31,7 +31,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import org.h2.tools.Server;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
@@ -51,12 +50,6 @@ final class StressMain {
 
     public static void main(String[] args) throws Exception {
         switch (args[0]) {
-            case "h2" -> {
-                Server.createTcpServer("-tcpPort", args[1], "-tcpAllowOthers", "-ifNotExists")
-                        .start();
-                System.out.println("up");
-                readCommands(Map.of());
-            }
             case "server" -> {
                 var unused = open(URI.create(args[1]));
                 System.out.println("up");
@@ -111,15 +104,20 @@ final class StressMain {
     /** Waits for the server, and creates the applications' role and a database of the same name. */
     private static void createOwner(Database database, String address) {
         String url = database.url(address);
-        await().atMost(RECOVERY_TIMEOUT)
-                .ignoreExceptions()
-                .untilAsserted(() -> DatabaseServer.execute(url, "select 1"));
+        awaitDatabase(url);
         DatabaseServer.execute(url, "create user " + DatabaseServer.USER);
         DatabaseServer.execute(url, database.createDatabase(DatabaseServer.USER));
         System.out.println("up");
     }
 
+    private static void awaitDatabase(String url) {
+        await().atMost(RECOVERY_TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> DatabaseServer.execute(url, "select 1"));
+    }
+
     private static void tables(String url, int rows) throws SQLException {
+        awaitDatabase(url);
         boolean hasTriggers = Workload.ofThisProcess() == Workload.WITH_SQL;
         // Only a session factory with the cache installs triggers.
         StandardServiceRegistryBuilder registry = hasTriggers
