@@ -17,6 +17,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <tck.single-node.skip>${maven.test.skip}</tck.single-node.skip>
+    <tck.clusters.skip>true</tck.clusters.skip>
   </properties>
 
   <dependencies>
@@ -114,7 +116,19 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The TCK has no tags, so a selection by tag would fail here for finding no test. -->
+    <!-- The runs on clusters count as slow tests. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test.excluded</name>
+        </property>
+      </activation>
+      <properties>
+        <tck.clusters.skip>${maven.test.skip}</tck.clusters.skip>
+      </properties>
+    </profile>
+    <!-- The TCK has no tags. To add its runs on clusters to a selection by tag, pass -Dtck.clusters.skip=false. -->
     <profile>
       <id>selected-by-tag</id>
       <activation>
@@ -123,8 +137,9 @@
         </property>
       </activation>
       <properties>
-        <skipTests>true</skipTests>
-        <skipITs>true</skipITs>
+        <tck.single-node.skip>true</tck.single-node.skip>
+        <tck.clusters.skip>true</tck.clusters.skip>
+        <skipITs>${tck.clusters.skip}</skipITs>
       </properties>
     </profile>
   </profiles>
@@ -151,6 +166,8 @@
         <configuration>
           <!-- the tests mostly wait for the TCK's own sockets -->
           <forkCount>2</forkCount>
+          <skip>${tck.single-node.skip}</skip>
+          <groups>any() | none()</groups>
           <dependenciesToScan>
             <dependency>javax.cache:cache-tests</dependency>
           </dependenciesToScan>
@@ -174,6 +191,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${tck.clusters.skip}</skip>
               <!-- the small client -->
               <classpathDependencyExcludes>
                 <exclude>io.concordcache:concord-raft-backend</exclude>
@@ -191,6 +209,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${tck.clusters.skip}</skip>
               <reportsDirectory>${project.build.directory}/member-reports</reportsDirectory>
               <systemPropertyVariables>
                 <tck.store>member</tck.store>
@@ -203,6 +222,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${tck.clusters.skip}</skip>
               <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
               <!-- TckShards reports on one cluster -->
               <forkCount>1</forkCount>

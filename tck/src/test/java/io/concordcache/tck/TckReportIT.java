@@ -14,9 +14,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the TCK's reports for silent gaps: a test that excludes itself is reported as passed, and a wrong filter runs
@@ -26,10 +27,6 @@ class TckReportIT {
     private static final Path REPORTS = Path.of(System.getProperty("tck.reports"));
     private static final Pattern SUITE = Pattern.compile("<testsuite [^>]*?\\bname=\"[^\"]*\"[^>]*>");
     private static final Pattern EXCLUDED = Pattern.compile("===== EXCLUDING TEST '([^']+)'\\s*'([^']+)'");
-
-    static List<String> runs() {
-        return List.of("surefire", "client", "member", "shards");
-    }
 
     private static List<Path> reports(String run, String suffix) {
         try (Stream<Path> all = Files.list(REPORTS.resolve(run + "-reports"))) {
@@ -63,17 +60,27 @@ class TckReportIT {
                 .sum();
     }
 
+    @Test
+    void theRunOnASingleNodeIsComplete() throws IOException {
+        assertAllRanAndPassed("surefire");
+        assertOnlyExpectedExclusions("surefire");
+    }
+
     @ParameterizedTest
-    @MethodSource("runs")
-    void allTestsRanAndPassed(String run) {
+    @ValueSource(strings = {"client", "member", "shards"})
+    @Tag("slow")
+    void theRunOnAClusterIsComplete(String run) throws IOException {
+        assertAllRanAndPassed(run);
+        assertOnlyExpectedExclusions(run);
+    }
+
+    private static void assertAllRanAndPassed(String run) {
         assertThat(sum(run, "tests")).isEqualTo(491);
         assertThat(sum(run, "failures") + sum(run, "errors") + sum(run, "skipped"))
                 .isZero();
     }
 
-    @ParameterizedTest
-    @MethodSource("runs")
-    void onlyTheExpectedTestsExcludedThemselves(String run) throws IOException {
+    private static void assertOnlyExpectedExclusions(String run) throws IOException {
         TreeMap<String, Integer> excluded = new TreeMap<>();
         for (Path output : reports(run, "-output.txt")) {
             EXCLUDED.matcher(read(output))
@@ -84,6 +91,7 @@ class TckReportIT {
     }
 
     @Test
+    @Tag("slow")
     void everyShardStoredEntries() {
         assertThat(read(REPORTS.resolve(TckShards.REPORT)).lines())
                 .hasSize(3)
