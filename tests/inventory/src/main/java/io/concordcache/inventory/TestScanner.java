@@ -31,6 +31,8 @@ final class TestScanner {
             "Example",
             "ArchTest");
 
+    private static final Set<String> TAG_ANNOTATIONS = Set.of("Tag", "ArchTag");
+
     private final Map<JavaClass, List<JavaClass>> innerClasses;
 
     TestScanner(JavaClasses classes) {
@@ -94,7 +96,7 @@ final class TestScanner {
             if (value instanceof JavaAnnotation<?>[] repeated) {
                 tags.addAll(tags(Arrays.asList(repeated)));
             } else if (value instanceof String tag
-                    && annotation.getRawType().getSimpleName().equals("Tag")) {
+                    && TAG_ANNOTATIONS.contains(annotation.getRawType().getSimpleName())) {
                 tags.add(tag);
             }
         }

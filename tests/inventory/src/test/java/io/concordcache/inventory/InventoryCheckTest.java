@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +114,16 @@ class InventoryCheckTest {
         assertThat(missing(Tier.DEFAULT)).containsExactly("BTest#b");
         assertThat(missing(Tier.FULL)).containsExactly("AIT$Inner#a");
         assertThat(missing(Tier.LONG)).containsExactly("BTest#c");
+    }
+
+    @Test
+    void architectureRulesHaveTagsOfTheirOwn() throws IOException {
+        compile("core", """
+                @interface ArchTest {}
+                @interface ArchTag { String value(); }
+                @ArchTag("slow") class ArchitectureTest { @ArchTest static Object RULE; }""");
+        assertThat(missing(Tier.DEFAULT)).isEmpty();
+        assertThat(missing(Tier.FULL)).containsExactly("ArchitectureTest#RULE");
     }
 
     @Test
