@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.concordcache.raft.client</module.name>
-    <!-- without the names of local variables, which makes the small client smaller -->
-    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
   </properties>
 
   <dependencies>

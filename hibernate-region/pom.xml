@@ -16,10 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
-    <!-- without the names of local variables, which makes the small client smaller -->
-    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- The tags of the run with the beta of Hibernate 8. -->
-    <test.preview.groups>preview</test.preview.groups>
+    <test.preview.groups>each-version</test.preview.groups>
     <!-- Surefire's default, and the test whose table holds for the default version of Hibernate only. -->
     <test.other-versions.excludes>**/*$*,**/StatementCountTest.java</test.other-versions.excludes>
   </properties>

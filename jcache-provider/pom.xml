@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.concordcache.jcache</module.name>
-    <!-- without the names of local variables, which makes the small client smaller -->
-    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- most modules wait for this one, and many of its tests for timeouts -->
     <forkCount>2</forkCount>
   </properties>
