@@ -347,6 +347,32 @@
         <forkCount>2</forkCount>
       </properties>
     </profile>
+    <!-- earlier releases ran all of their tests only with the oldest Spring Boot -->
+    <profile>
+      <id>compatibility</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <additionalClasspathDependencies combine.self="override"/>
+                  <classpathDependencyExcludes combine.self="override">
+                    <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.hibernate.orm:hibernate-jcache</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
@@ -354,57 +380,12 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
+          <!-- with the newest Spring Boot; the classes are compiled against the oldest -->
           <execution>
             <id>default-test</id>
             <configuration>
               <excludes>
                 <exclude>**/*$*</exclude>
-                <exclude>**/migration/*</exclude>
-              </excludes>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
-                <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.hibernate.orm:hibernate-jcache</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-            </configuration>
-          </execution>
-          <!-- the package migration, with Ehcache and hibernate-jcache on the class path -->
-          <execution>
-            <id>other-caches</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <phase>test</phase>
-            <configuration>
-              <skip>${test.other-versions.skip}</skip>
-              <groups>any() | none()</groups>
-              <includes>
-                <include>**/migration/*Test.java</include>
-              </includes>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot-4</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <phase>test</phase>
-            <configuration>
-              <reportNameSuffix>4</reportNameSuffix>
-              <skip>${test.other-versions.skip}</skip>
-              <groups>${test.other-versions.groups}</groups>
-              <excludes>
-                <exclude>**/*$*</exclude>
-                <!-- these do not depend on the version of Spring Boot -->
-                <exclude>**/ThreeMembersTest.java</exclude>
-                <exclude>**/RuleCanaryTest.java</exclude>
                 <exclude>**/migration/*</exclude>
               </excludes>
               <classpathDependencyExcludes>
@@ -482,6 +463,52 @@
                   <version>${spring-boot.reactor.version}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <!-- the package migration, with Ehcache and hibernate-jcache on the class path -->
+          <execution>
+            <id>other-caches</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>test</phase>
+            <configuration>
+              <skip>${test.other-versions.skip}</skip>
+              <groups>any() | none()</groups>
+              <includes>
+                <include>**/migration/*Test.java</include>
+              </includes>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>oldest-spring-boot</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>test</phase>
+            <configuration>
+              <reportNameSuffix>oldest</reportNameSuffix>
+              <skip>${test.other-versions.skip}</skip>
+              <groups>${test.other-versions.groups}</groups>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <!-- these do not depend on the version of Spring Boot -->
+                <exclude>**/ThreeMembersTest.java</exclude>
+                <exclude>**/RuleCanaryTest.java</exclude>
+                <exclude>**/migration/*</exclude>
+              </excludes>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
+                <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate.orm:hibernate-jcache</classpathDependencyExclude>
+              </classpathDependencyExcludes>
             </configuration>
           </execution>
         </executions>
