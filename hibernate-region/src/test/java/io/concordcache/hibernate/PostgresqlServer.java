@@ -12,6 +12,7 @@ public final class PostgresqlServer implements DatabaseServer {
     private final Path directory;
     private final ServerProcess process;
     private int databases;
+    private int dropped;
 
     /** Starts the operating system's version. */
     public PostgresqlServer(Path directory) throws IOException {
@@ -38,6 +39,21 @@ public final class PostgresqlServer implements DatabaseServer {
         String name = "db" + databases++;
         DatabaseServer.execute(database.url(address), database.createDatabase(name));
         return database.url(address, name, USER);
+    }
+
+    /** Drops the tests' databases, which each replica would copy, and the roles that they have created. */
+    void reset() {
+        String url = database.url(address);
+        while (dropped < databases) {
+            execute(url, "drop database if exists db" + dropped++ + " with (force)");
+        }
+        String roles = DatabaseServer.select(
+                url,
+                "select coalesce(string_agg(quote_ident(rolname), ','), '') from pg_roles where rolname !~ '^pg_'"
+                        + " and rolname not in (current_user, '" + USER + "')");
+        if (!roles.isEmpty()) {
+            execute(url, "drop role " + roles);
+        }
     }
 
     /** Starts a replica, which the caller closes before this server. */

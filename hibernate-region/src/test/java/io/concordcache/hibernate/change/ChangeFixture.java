@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -23,12 +23,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Applications on a PostgreSQL database of the test's own. Unless a test sets the bound, they poll so rarely that only {@link #change} matters. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -46,13 +44,8 @@ abstract class ChangeFixture {
     PostgresqlServer server;
 
     @BeforeAll
-    void startServer(@TempDir Path directory) throws IOException {
-        server = new PostgresqlServer(directory);
-    }
-
-    @AfterAll
-    void stopServer() throws IOException {
-        server.close();
+    void takeServer() throws IOException {
+        server = SharedServers.takePostgresql();
     }
 
     @BeforeEach

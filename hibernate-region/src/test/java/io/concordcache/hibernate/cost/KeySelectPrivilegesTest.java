@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.cost.CostEntities.Charge;
 import io.concordcache.hibernate.cost.CostEntities.Invoice;
@@ -11,7 +12,6 @@ import io.concordcache.hibernate.cost.CostEntities.Rate;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.RoleClears;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -19,7 +19,6 @@ import java.util.function.UnaryOperator;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A write needs no privilege on the table that has the keys of its readers. */
 class KeySelectPrivilegesTest {
@@ -31,10 +30,9 @@ class KeySelectPrivilegesTest {
     @Test
     @Tag("system")
     @Tag("one-version")
-    void onPostgresql(@TempDir Path directory) throws IOException {
-        try (PostgresqlServer server = new PostgresqlServer(directory)) {
-            updateWithEachPrivilege(server.adminUrl(server.createDatabase()), url -> url + "&options=-c%20role=clerk");
-        }
+    void onPostgresql() throws IOException {
+        PostgresqlServer server = SharedServers.takePostgresql();
+        updateWithEachPrivilege(server.adminUrl(server.createDatabase()), url -> url + "&options=-c%20role=clerk");
     }
 
     private static void updateWithEachPrivilege(String url, UnaryOperator<String> asClerk) {

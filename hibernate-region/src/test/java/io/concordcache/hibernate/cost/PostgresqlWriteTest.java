@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.cost.CascadeRaceTest.IdentityChild;
 import io.concordcache.hibernate.cost.CascadeRaceTest.Parent;
+import io.concordcache.hibernate.differential.Row;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.JoinTable;
 import jakarta.persistence.ManyToMany;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -25,12 +26,10 @@ import org.hibernate.Session;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Formula;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Invalidation by key with PostgreSQL's row locks and strict types. */
 @Tag("system")
@@ -41,13 +40,8 @@ class PostgresqlWriteTest extends FamilyFixture {
     private static PostgresqlServer server;
 
     @BeforeAll
-    static void startServer(@TempDir Path directory) throws IOException {
-        server = new PostgresqlServer(directory);
-    }
-
-    @AfterAll
-    static void stopServer() throws IOException {
-        server.close();
+    static void takeServer() throws IOException {
+        server = SharedServers.takePostgresql();
     }
 
     @BeforeEach

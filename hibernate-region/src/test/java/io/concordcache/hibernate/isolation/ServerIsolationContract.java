@@ -3,16 +3,14 @@ package io.concordcache.hibernate.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("system")
 @Tag("one-version")
@@ -22,13 +20,8 @@ abstract class ServerIsolationContract extends IsolationContract {
     abstract Database database();
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        server = DatabaseServer.start(database(), directory);
-    }
-
-    @AfterAll
-    void stop() throws IOException {
-        server.close();
+    void takeServer() throws IOException {
+        server = SharedServers.take(database());
     }
 
     @Override

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.LinkedHashMap;
@@ -19,13 +19,11 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -69,13 +67,8 @@ class PostgresqlTransactionsTest {
     }
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        server = new PostgresqlServer(directory);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        server.close();
+    static void takeServer() throws IOException {
+        server = SharedServers.takePostgresql();
     }
 
     @AfterEach

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,15 +56,14 @@ class ReplicaTest {
     private final HikariDataSource replicaPool = Bank.pool(replica.url(url));
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        server = new PostgresqlServer(directory);
+    static void start() throws IOException {
+        server = SharedServers.takePostgresql();
         replica = server.startReplica();
     }
 
     @AfterAll
     static void stop() throws IOException {
         replica.close();
-        server.close();
     }
 
     @BeforeEach
