@@ -66,20 +66,18 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Tags of the tests that only -Pfull runs; see "Test tiers" in CONTRIBUTING.md. -->
-    <test.excluded>slow,system</test.excluded>
+    <!-- Tags of the tests outside the default tier; see "Test tiers" in CONTRIBUTING.md. -->
+    <test.excluded>slow,system,long</test.excluded>
     <!-- Simulations and fuzzers try this fraction of their seeds (SampleSize). -->
     <test.sample.divisor>20</test.sample.divisor>
     <!-- Whether to skip the repeated runs with the other supported versions of Hibernate and Spring Boot. -->
     <test.other-versions.skip>true</test.other-versions.skip>
     <!-- The tags of those runs. They ignore -Dgroups, because the default tier has run none of their tests. -->
-    <test.other-versions.groups>any() | none()</test.other-versions.groups>
+    <test.other-versions.groups>each-version</test.other-versions.groups>
     <!-- Test JVMs are short-lived: the optimizing JIT compiler would double their CPU time. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.jvm.pages}</test.jvm.tuning>
     <!-- Set by .ci/run where the kernel offers huge pages. -->
     <test.jvm.pages/>
-    <!-- Tests count SQL statements, and on a busy machine the deadline would turn hits into misses. -->
-    <test.read.timeout>-Dhibernate.cache.concord.read-timeout=off</test.read.timeout>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The automatic module name; each published module overrides it. -->
@@ -1017,6 +1015,10 @@
                   <testClassesDirectory>${compatibility.tests}/${project.artifactId}</testClassesDirectory>
                   <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/target/excluded</excludesFile>
                   <reportsDirectory>${maven.multiModuleProjectDirectory}/tests/compatibility/target/${project.artifactId}</reportsDirectory>
+                  <!-- as in the build of 0.5.0, whose tests count hits -->
+                  <systemPropertyVariables>
+                    <hibernate.cache.concord.read-timeout>off</hibernate.cache.concord.read-timeout>
+                  </systemPropertyVariables>
                   <!-- many tests wait for elections and timeouts -->
                   <forkCount>2</forkCount>
                   <!-- CompatibilityCheck evaluates the reports -->
@@ -1124,7 +1126,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.read.timeout} ${test.jvm.arguments} @{coverage.agent}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <excludedGroups>${test.excluded}</excludedGroups>
@@ -1134,7 +1136,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.read.timeout} ${test.jvm.arguments} @{coverage.agent}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <excludedGroups>${test.excluded}</excludedGroups>

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which loads a client caches while another node changes the regions. */
 @Tag("slow")
+@WithoutReadTimeout
 class ClientLoadsTest {
     private static final int ITEMS = 5;
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a transaction sends its lock and its unlock, and which of them it waits for. */
+@WithoutReadTimeout
 class CommitWaitsTest {
     private static final String SQL = "sql";
     private static final String LOCK = "await SoftLock";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests sessions while the store has reached its budget and can evict nothing. */
 @Timeout(120)
+@WithoutReadTimeout
 class FullStoreTest {
     private static final Fact.Id FACT = new Fact.Id("nz", 1);
 

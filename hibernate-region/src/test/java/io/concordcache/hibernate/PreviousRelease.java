@@ -59,8 +59,8 @@ public final class PreviousRelease implements AutoCloseable {
                 .applySetting(
                         "hibernate.cache.concord.uri",
                         "concord://" + cluster.members().get(0).address());
-        if (version.equals("0.4.0")) {
-            registry.getSettings().remove("hibernate.cache.concord.read-timeout"); // set by the build; unknown there
+        if (!version.equals("0.4.0")) { // which has no read-timeout
+            registry.applySettings(ReadTimeoutExtension.settings());
         }
         SessionFactory factory = new Databases().open(registry, settings, entities);
         Object regions =

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node of an earlier release runs beside a node of this release. */
 @Tag("system")
 @Timeout(900)
+@WithoutReadTimeout
 class PreviousReleaseIT {
     /** Runs on either release. Answers each input line with the item's names and the number of statements that reading them took. */
     static final class Application {

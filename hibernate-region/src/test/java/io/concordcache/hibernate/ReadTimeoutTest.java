@@ -65,8 +65,6 @@ class ReadTimeoutTest {
                         "concord",
                         "hibernate.cache.concord.store",
                         store,
-                        "hibernate.cache.concord.read-timeout",
-                        "auto",
                         "hibernate.cache.concord.near-cache-max-entries",
                         nearEntries),
                 Item.class);

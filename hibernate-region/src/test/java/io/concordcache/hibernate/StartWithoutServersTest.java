@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a session factory on a real client whose server starts late, stops, and restarts empty. */
 @Tag("slow")
 @Timeout(120)
+@WithoutReadTimeout
 class StartWithoutServersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that changes no cached data succeeds in an outage, and causes no puts or misses. */
+@WithoutReadTimeout
 class UnchangedDataTest {
     private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
     private final Databases database = new Databases();

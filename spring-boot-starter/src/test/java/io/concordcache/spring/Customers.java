@@ -15,6 +15,9 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
 /** Reads and changes the only customer of a persistence unit, with a new entity manager for each call. */
 record Customers(EntityManagerFactory factory) {
+    /** For tests that count hits on a cluster, where a busy machine would turn them into misses. */
+    static final String NO_READ_TIMEOUT = "spring.jpa.properties.hibernate.cache.concord.read-timeout=off";
+
     @Entity(name = "Customer")
     @Cacheable
     static class Customer {

@@ -78,6 +78,7 @@ class HibernateProcessesTest {
         return new CustomersProcess(
                 log,
                 "concord.servers=" + server.address(),
+                Customers.NO_READ_TIMEOUT,
                 "spring.datasource.url=" + url,
                 "spring.datasource.username=sa");
     }

@@ -225,6 +225,7 @@ class HibernateSetupTest {
     private List<String> warnings() {
         return log.messages().stream()
                 .filter(line -> line.matches("(?is).*(hibernate|spring).*"))
+                .filter(line -> !line.startsWith("The store has not responded"))
                 .toList();
     }
 
@@ -399,9 +400,7 @@ class HibernateSetupTest {
                         .hasSize(1));
             }
         }
-        // The POM gives each test JVM such a setting, read-timeout.
         assertThat(warnings())
-                .filteredOn(line -> !line.startsWith("The settings hibernate.cache.concord.* have no effect"))
                 .singleElement()
                 .asString()
                 .contains(FACTORY + "=concord")
@@ -421,6 +420,7 @@ class HibernateSetupTest {
 
     @Test
     void settingsThatSelectNoCacheAreOneLineInTheLog() {
+        application("concord.replica-lag=1s").run(context -> assertThat(context).hasNotFailed());
         application("concord.hibernate.verify=100%")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(log.all())

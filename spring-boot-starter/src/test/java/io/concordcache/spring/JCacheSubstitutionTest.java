@@ -118,7 +118,7 @@ class JCacheSubstitutionTest {
     }
 
     private ApplicationContextRunner client() {
-        return singleNode().withPropertyValues("concord.servers=" + server.address());
+        return singleNode().withPropertyValues("concord.servers=" + server.address(), Customers.NO_READ_TIMEOUT);
     }
 
     private static ApplicationContextRunner clientWithoutJpa() {
@@ -250,7 +250,7 @@ class JCacheSubstitutionTest {
     @Test
     void anEmbeddedMemberSeesAClientsCommits() throws IOException {
         String address = Server.freeAddress();
-        ApplicationContextRunner application = singleNode().withPropertyValues(LEFTOVER);
+        ApplicationContextRunner application = singleNode().withPropertyValues(LEFTOVER).withPropertyValues(Customers.NO_READ_TIMEOUT);
         assertFresh(
                 application.withPropertyValues("concord.members=" + address),
                 application.withPropertyValues("concord.servers=" + address, "concord.hibernate.enabled=true"));

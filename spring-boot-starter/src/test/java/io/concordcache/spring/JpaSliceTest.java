@@ -102,6 +102,7 @@ class JpaSliceTest {
                     SliceWithConfiguredStore.class,
                     context -> assertThat(hits(context)).isEqualTo(1),
                     ENABLED,
+                    Customers.NO_READ_TIMEOUT,
                     servers);
             assertThat(server.store().caches()).isNotEmpty();
         }

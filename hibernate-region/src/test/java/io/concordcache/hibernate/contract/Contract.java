@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.contract.Model.Author;
 import io.concordcache.hibernate.contract.Model.Book;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @ParameterizedClass
 @ArgumentsSource(Contract.Providers.class)
 @ExtendWith(Contract.Closing.class)
+@WithoutReadTimeout
 abstract class Contract {
     /** Supplies the client providers within {@link ClientContractTest}, and the others elsewhere. */
     static final class Providers implements ArgumentsProvider {

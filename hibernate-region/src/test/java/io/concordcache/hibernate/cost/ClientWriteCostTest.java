@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.cost;
 
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.member.LocalCluster;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 @Tag("one-version")
 @Tag("sampled")
+@WithoutReadTimeout
 class ClientWriteCostTest extends WriteCostContract {
     private LocalCluster cluster;
 

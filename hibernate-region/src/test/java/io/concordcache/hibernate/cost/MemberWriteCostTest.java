@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.cost;
 
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @Tag("long")
+@WithoutReadTimeout
 class MemberWriteCostTest extends WriteCostContract {
     private LocalCluster cluster;
 

@@ -7,7 +7,6 @@ import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.cost.CascadeRaceTest.IdentityChild;
 import io.concordcache.hibernate.cost.CascadeRaceTest.Parent;
-import io.concordcache.hibernate.differential.Row;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.JoinTable;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.EnhancingClassLoader;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.graph.Shop.Bundle;
 import io.concordcache.hibernate.graph.Shop.Cart;
 import io.concordcache.hibernate.graph.Shop.Line;
@@ -55,6 +56,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** A find with an entity graph or a fetch profile loads from the cache what it would load from the database. */
 @Tag("preview")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@WithoutReadTimeout
 class EntityGraphTest {
     private static final int OWNERS = 200;
     private static final String FETCH = "jakarta.persistence.fetchgraph";

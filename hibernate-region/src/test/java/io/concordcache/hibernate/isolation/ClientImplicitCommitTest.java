@@ -1,10 +1,12 @@
 package io.concordcache.hibernate.isolation;
 
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @Tag("one-version")
+@WithoutReadTimeout
 class ClientImplicitCommitTest extends ImplicitCommitTest {
     @Override
     Deployment.Layout layout() {

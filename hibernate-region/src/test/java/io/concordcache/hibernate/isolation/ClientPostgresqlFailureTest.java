@@ -1,7 +1,9 @@
 package io.concordcache.hibernate.isolation;
 
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.WithoutReadTimeout;
 
+@WithoutReadTimeout
 class ClientPostgresqlFailureTest extends PostgresqlFailureTest {
     @Override
     Deployment.Layout layout() {

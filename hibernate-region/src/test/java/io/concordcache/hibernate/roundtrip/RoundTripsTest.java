@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionCounters;
 import io.concordcache.hibernate.roundtrip.Library.Author;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Counts a client's requests, and compares the SQL statements of each role with those of the same application without a cache. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@WithoutReadTimeout
 class RoundTripsTest {
     private static final List<Integer> SIZES = List.of(100, 1_000);
 

@@ -1,10 +1,12 @@
 package io.concordcache.hibernate.sharing;
 
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @Tag("one-version")
+@WithoutReadTimeout
 class ClientMutableStateTest extends MutableStateTest {
     @Override
     Deployment.Layout layout() {
