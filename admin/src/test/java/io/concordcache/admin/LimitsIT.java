@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class LimitsIT {
     private static final int REQUESTS = Integer.getInteger("fuzz.requests", 2_500);
-    private static final long SEED = Long.getLong("fuzz.seed", 20_261_126);
+    private static final long SEED = Seeds.of("fuzz.seed", 20_261_126);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static AdminPortFixture port;
@@ -320,6 +321,7 @@ class LimitsIT {
     }
 
     @Test
+    @Tag("sampled")
     void randomRequestsAreAnsweredOrRefused() throws Exception {
         Fuzz fuzz = new Fuzz();
         int answered = 0;

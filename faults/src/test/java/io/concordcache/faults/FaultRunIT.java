@@ -2,6 +2,7 @@ package io.concordcache.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +22,7 @@ class FaultRunIT {
     @Test
     @Timeout(2_400)
     void historiesStayConsistentUnderFaults() throws Exception {
-        long seed = Long.getLong("faults.seed", System.nanoTime() & 0xffffff);
+        long seed = Seeds.of("faults.seed", 1);
         FaultRun.Amount quick = RunMode.QUICK.enough();
         FaultRun.Amount quarter = new FaultRun.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);
         FaultRun.Amount amount = SECONDS == null ? quarter : FaultRun.Amount.ofSeconds(SECONDS);

@@ -8,6 +8,7 @@ import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.faults.loads.SharedVersionLedger.Count;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ class StaleLoadsIT {
     /** At full size, each kind of fault occurs. */
     private static final long FAULTS = Math.max(3, SampleSize.of("stale.faults", StaleLoadRun.KINDS.size()));
 
-    private static final long SEED = Long.getLong("stale.seed", System.nanoTime() & 0xffffff);
+    private static final long SEED = Seeds.of("stale.seed", 1);
     private static final Duration LIMIT = Duration.ofSeconds(SampleSize.of("stale.seconds", 3_600));
     private static final Duration CANARY_LIMIT = Duration.ofMinutes(1);
 
@@ -71,6 +72,7 @@ class StaleLoadsIT {
 
     @Test
     @Tag("long")
+    @Tag("canary")
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
         try (StaleLoadRun run = newRun("canary")) {
             SharedVersionLedger ledger = run.ledger();

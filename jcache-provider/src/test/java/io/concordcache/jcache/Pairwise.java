@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.fuzz.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,7 +30,7 @@ final class Pairwise {
             all = longer;
         }
         all = new ArrayList<>(all);
-        Collections.shuffle(all, new Random(1)); // so that ties do not favour the first constants
+        Collections.shuffle(all, new Random(Seeds.of(1))); // so that ties do not favour the first constants
         List<Candidate> open = all.stream()
                 .filter(isValid)
                 .map(row -> new Candidate(row, pairs(row)))

@@ -3,6 +3,7 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,8 +55,9 @@ class GuardedLoadTest {
 
     /** A load is stored if and only if a reference model has seen no write of its key since the load started. */
     @Test
+    @Tag("sampled")
     void agreesWithAModelOverSnapshots(@TempDir Path directory) throws IOException {
-        for (int seed = 0; seed < 20; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(20); seed++) {
             Random random = new Random(seed);
             SingleClientDriver subject = new SingleClientDriver();
             long id = subject.create(CacheDefinition.named("c"));

@@ -3,12 +3,14 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,7 +78,7 @@ class UpdateLockTest {
         return crashes ? steps.subList(0, 2) : steps;
     }
 
-    private boolean findsStaleEntry(int seed, Canary canary) throws IOException {
+    private boolean findsStaleEntry(long seed, Canary canary) throws IOException {
         Random random = new Random(seed);
         store = new SingleClientDriver();
         store.one(new Command.SetLevel(FeatureLevel.ANNOTATION_LOCKS));
@@ -109,9 +111,11 @@ class UpdateLockTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("sampled")
     void anEntryAlwaysEqualsItsRow(Canary canary) throws IOException {
-        List<Integer> staleSeeds = new ArrayList<>();
-        for (int seed = 0; seed < 100; seed++) {
+        List<Long> staleSeeds = new ArrayList<>();
+        long first = canary == Canary.NONE ? Seeds.of(0) : 0;
+        for (long seed = first; seed < first + 100; seed++) {
             if (findsStaleEntry(seed, canary)) {
                 staleSeeds.add(seed);
             }

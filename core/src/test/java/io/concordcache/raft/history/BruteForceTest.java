@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ class BruteForceTest {
     void agreesWithBruteForce() {
         Map<String, Integer> counts = new TreeMap<>();
         int zones = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             RandomHistory history = new RandomHistory(seed);
             List<Op> ops = history.ops();
             Rules rules = history.rules();

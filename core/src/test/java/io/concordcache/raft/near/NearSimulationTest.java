@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.history.Recorder;
@@ -271,7 +272,7 @@ class NearSimulationTest {
     @Test
     void noEntryIsStalerThanTheBoundOrTheSession() {
         long served = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(SEEDS); seed++) {
             World world = new World(seed, Duration.ofNanos(BOUND));
             world.run();
             assertThat(world.wrong).as("seed %d", seed).isNull();
@@ -289,7 +290,7 @@ class NearSimulationTest {
     /** Checks the history of reads and writes alone, without the log. */
     @Test
     void theHistoryRespectsTheStalenessBound() {
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(HISTORIES); seed++) {
             World world = new World(seed, Duration.ofNanos(BOUND));
             world.run();
             assertHistorySaysTheSame(world, "seed " + seed);

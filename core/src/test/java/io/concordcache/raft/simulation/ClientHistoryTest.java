@@ -6,10 +6,12 @@ import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Rules;
 import io.concordcache.raft.history.Verdict;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,9 +23,10 @@ class ClientHistoryTest {
     private Path directory;
 
     @Test
+    @Tag("sampled")
     void clientHistoriesAreLinearizable() {
         long ops = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             Simulation simulation = new Simulation(seed, directory);
             simulation.run();
             ops += simulation.recorder.ops().size();

@@ -2,6 +2,8 @@ package io.concordcache.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,9 +15,10 @@ class SecondLevelSimulationTest {
     private static final long SEEDS = Long.getLong("concord.simulation.seeds", 3_000);
 
     @Test
+    @Tag("sampled")
     void noStaleValueIsEverReadable() {
         SecondLevelSimulation.Counts counts = new SecondLevelSimulation.Counts();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(SEEDS); seed++) {
             assertThat(new SecondLevelSimulation(seed, SecondLevelSimulation.Canary.NONE, counts).run(STEPS))
                     .as("seed " + seed)
                     .isNull();

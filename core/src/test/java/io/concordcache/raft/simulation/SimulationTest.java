@@ -16,6 +16,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("sampled")
 class SimulationTest {
     private static final long SEEDS = SampleSize.of("concord.simulation.seeds", 2_000);
-    private static final long FIRST = Long.getLong("concord.simulation.first", 0);
+    private static final long FIRST = Seeds.of("concord.simulation.first", 0);
     private static final int CANARY_SEEDS = 50;
 
     @TempDir

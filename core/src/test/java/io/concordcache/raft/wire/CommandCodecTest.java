@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -81,7 +82,7 @@ class CommandCodecTest {
     }
 
     /** Ensures that the round-trip properties above cover every new command. */
-    @Test
+    @Example
     void everyTypeHasAGenerator() {
         covers(Command.class, WireArbitraries.commands());
         covers(Condition.class, WireArbitraries.conditions());
@@ -94,7 +95,7 @@ class CommandCodecTest {
     }
 
     /** The codec must also be able to encode every new command. */
-    @Test
+    @Example
     void everyCommandHasACodec() {
         for (Arbitrary<? extends Command> ofType : WireArbitraries.commands().values()) {
             LogEntry entry = entryOf(ofType.sample());

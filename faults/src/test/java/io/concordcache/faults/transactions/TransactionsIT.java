@@ -7,6 +7,7 @@ import io.concordcache.faults.transactions.Call.Write;
 import io.concordcache.faults.transactions.Deployment.Framework;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("system")
 @Timeout(7_200)
 class TransactionsIT {
-    private static final long SEED = Long.getLong("transactions.seed", System.nanoTime() & 0xffffff);
+    private static final long SEED = Seeds.of("transactions.seed", 1);
     private static final int ROUNDS = Integer.getInteger("transactions.rounds", 20);
     private static final int KILLS = Integer.getInteger("transactions.kills", 1);
     private static final int LEVEL_WITHOUT_SOFT_LOCKS = 2;
@@ -52,6 +53,7 @@ class TransactionsIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("sampled")
     void callsReturnWhatTheyCouldWithoutACache(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT));
         try (Deployment deployment = new Deployment(framework, table.url(), output)) {
@@ -83,6 +85,7 @@ class TransactionsIT {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("canary")
     void withoutSoftLocksAKillLeavesAStaleEntry(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT) + "-canary");
         try (Deployment deployment = new Deployment(framework, table.url(), output)) {

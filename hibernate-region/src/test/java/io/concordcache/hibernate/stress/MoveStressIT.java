@@ -8,6 +8,7 @@ import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +28,7 @@ class MoveStressIT {
 
     private static PostgresqlServer server;
 
-    private final long seed = Long.getLong("stress.seed", System.nanoTime());
+    private final long seed = Seeds.of("stress.seed", 1);
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -65,6 +66,7 @@ class MoveStressIT {
     }
 
     @Test
+    @Tag("canary")
     void missingWriteChecksAreDetected() throws Exception {
         try (Deployment deployment = new Deployment(Layout.CLIENTS, LockCanary.NO_CHECKS::on);
                 MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {

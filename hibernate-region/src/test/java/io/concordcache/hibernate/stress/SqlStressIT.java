@@ -8,6 +8,7 @@ import io.concordcache.hibernate.stress.StressCluster.DatabaseFault;
 import io.concordcache.hibernate.stress.StressCluster.Fault;
 import io.concordcache.hibernate.stress.StressCluster.Setup;
 import io.concordcache.hibernate.stress.StressCluster.Usage;
+import io.concordcache.raft.fuzz.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,7 @@ class SqlStressIT {
     private static final int CANARY_ROUNDS = 50;
     private static final int FAULT_FREE_MILLIS = 5_000;
 
-    private final long seed = Long.getLong("stress.seed", System.nanoTime());
+    private final long seed = Seeds.of("stress.seed", 1);
 
     @TempDir
     private Path directory;
@@ -76,6 +77,7 @@ class SqlStressIT {
     }
 
     @Test
+    @Tag("canary")
     void aDisabledLagCheckIsDetected() throws Exception {
         StressCluster cluster = open(Canary.NO_LAG_CHECK);
         List<String> stale = List.of();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.hibernate.stress.StressCluster.Fault;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class StressIT {
     private static final List<Fault> CRASHES =
             List.of(Fault.DIE_LOCKED, Fault.DIE_LOCK_SENT, Fault.DIE_COMMITTED, Fault.DIE_UNLOCK_SENT);
 
-    private final long seed = Long.getLong("stress.seed", System.nanoTime());
+    private final long seed = Seeds.of("stress.seed", 1);
     private final Random random = new Random(seed);
 
     @TempDir
@@ -114,6 +115,7 @@ class StressIT {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE", "NO_LAG_CHECK"})
     @Tag("long")
+    @Tag("canary")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
         Workload workload = canary == Canary.NO_REPLICA_LAG ? Workload.WITH_REPLICA : Workload.HIBERNATE;
         StressCluster applications = open(Database.POSTGRESQL, workload, canary);

@@ -7,6 +7,7 @@ import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.StressCluster.DatabaseFault;
 import io.concordcache.hibernate.stress.StressCluster.Setup;
 import io.concordcache.hibernate.stress.StressCluster.Verification;
+import io.concordcache.raft.fuzz.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ class VerifyStressIT {
     private static final long PATIENCE_SECONDS = 180;
     private static final int PERIOD_MILLIS = 5_000;
 
-    private final long seed = Long.getLong("stress.seed", System.nanoTime());
+    private final long seed = Seeds.of("stress.seed", 1);
     private final Random random = new Random(seed);
 
     @TempDir
@@ -73,6 +74,7 @@ class VerifyStressIT {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("canary")
     void aDisabledSafeguardIsReported(Canary canary) throws Exception {
         Workload workload = switch (canary) {
             case NO_REPLICA_LAG -> Workload.WITH_REPLICA;

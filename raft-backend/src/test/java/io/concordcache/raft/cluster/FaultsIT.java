@@ -96,6 +96,7 @@ class FaultsIT extends FaultsFixture {
     /** Canary: {@code SESSION} reads skip the read barrier. */
     @Test
     @Tag("long")
+    @Tag("canary")
     void withoutTheReadBarrierStaleReadsAreDetected() {
         assertThat(readOnCutOffLeader("SESSION", 1)).isNotEmpty();
     }

@@ -3,6 +3,7 @@ package io.concordcache.raft.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.history.Rules;
@@ -29,7 +30,7 @@ class LeaseFaultsIT extends FaultsFixture {
     private static final long ROUND_MILLIS = 8000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final Random random = new Random(Long.getLong("concord.faults.seed", 1));
+    private final Random random = new Random(Seeds.of("concord.faults.seed", 1));
     private int written = 1;
 
     @BeforeEach
@@ -175,6 +176,7 @@ class LeaseFaultsIT extends FaultsFixture {
     /** Canary: a paused member reads its replica without a lease. */
     @Test
     @Tag("long")
+    @Tag("canary")
     void withoutALeaseStaleReadsAreDetected() throws Exception {
         History history = new History();
         history.begin("EVENTUAL");

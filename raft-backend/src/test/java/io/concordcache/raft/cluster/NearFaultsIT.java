@@ -116,6 +116,7 @@ class NearFaultsIT extends FaultsFixture {
     /** Canary: the near cache uses a larger bound than the one checked. */
     @Test
     @Tag("long")
+    @Tag("canary")
     void withALargerBoundStaleReadsAreDetected() throws Exception {
         assertThat(cluster.startAndWait("client", "m4", members)).isEqualTo("up");
         boolean caught = false;

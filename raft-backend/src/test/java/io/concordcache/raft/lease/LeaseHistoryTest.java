@@ -3,6 +3,7 @@ package io.concordcache.raft.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Recorder;
 import io.concordcache.raft.history.Rules;
@@ -47,7 +48,7 @@ class LeaseHistoryTest {
 
     @Test
     void everyHistoryIsLinearizable() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             assertThat(judge(seed, new LeaseSimulation(seed))).isEmpty();
         }
         System.out.println(SEEDS + " histories of " + ops + " operations are linearizable");
@@ -56,7 +57,7 @@ class LeaseHistoryTest {
 
     @Test
     void everyHistoryWithNearCachesIsLinearizable() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             assertThat(judge(seed, new SubLeaseSimulation(seed))).isEmpty();
         }
         System.out.println(SEEDS + " histories of " + ops + " operations with copies are linearizable");

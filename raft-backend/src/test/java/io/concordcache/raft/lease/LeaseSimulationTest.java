@@ -4,6 +4,7 @@ import static io.concordcache.raft.lease.SimulationRunner.assertCaught;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,7 +23,7 @@ class LeaseSimulationTest {
         LongAdder byQuorum = new LongAdder();
         LongAdder writes = new LongAdder();
         LongAdder elections = new LongAdder();
-        long first = Long.getLong("concord.lease.first", 1);
+        long first = Seeds.of("concord.lease.first", 1);
         String violations = SimulationRunner.violations(first, SEEDS, LeaseSimulation::new, simulation -> {
             byLease.add(simulation.leaseReads);
             byQuorum.add(simulation.barrierReads);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.near.Invalidation;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.SubLeaseGrant;
@@ -32,7 +33,7 @@ class SubLeaseSimulationTest {
         LongAdder resumptions = new LongAdder();
         LongAdder revalidations = new LongAdder();
         LongAdder bulkReads = new LongAdder();
-        long first = Long.getLong("concord.sublease.first", 1);
+        long first = Seeds.of("concord.sublease.first", 1);
         String violations = SimulationRunner.violations(first, SEEDS, SubLeaseSimulation::new, simulation -> {
             copies.add(simulation.copyReads);
             members.add(simulation.memberReads);

@@ -5,6 +5,7 @@ import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.membership.MembershipSimulation.BrokenPromise;
 import io.concordcache.raft.membership.Violation.Kind;
 import io.concordcache.raft.store.Member;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("sampled")
 class MembershipSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.membership.seeds", 1_000);
-    private static final long FIRST = Long.getLong("concord.membership.first", 0);
+    private static final long FIRST = Seeds.of("concord.membership.first", 0);
 
     /** Null if all invariants hold. */
     private static Violation run(MembershipSimulation simulation) {

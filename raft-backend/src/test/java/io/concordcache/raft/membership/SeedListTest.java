@@ -3,6 +3,7 @@ package io.concordcache.raft.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,7 @@ class SeedListTest {
     @Tag("sampled")
     void noMemberBelongsToTwoServingClusters() {
         int serving = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(SEEDS); seed++) {
             Random random = new Random(seed);
             int count = 2 + random.nextInt(6);
             Map<String, Newcomer> all = new HashMap<>();

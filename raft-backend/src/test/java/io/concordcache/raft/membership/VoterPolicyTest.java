@@ -2,6 +2,7 @@ package io.concordcache.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.store.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VoterPolicyTest {
@@ -124,8 +126,9 @@ class VoterPolicyTest {
 
     /** Whichever members join, leave or fall silent, none is lost or listed twice, and the changes terminate. */
     @Test
+    @Tag("sampled")
     void everySequenceOfChangesTerminates() {
-        for (long seed = 1; seed <= 5_000; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(5_000); seed++) {
             Random random = new Random(seed);
             seen.clear();
             List<Member> voters = new ArrayList<>(members("a"));

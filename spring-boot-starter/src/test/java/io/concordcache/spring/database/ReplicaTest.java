@@ -174,6 +174,7 @@ class ReplicaTest {
 
     @Test
     @Tag("long")
+    @Tag("canary")
     void canaryOfMethods() {
         Bank.withJpa(Routing.ROUTER.of(primaryPool, replicaPool))
                 .withPropertyValues(NO_LAG)
@@ -352,6 +353,7 @@ class ReplicaTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("canary")
     void canaryOfHibernate(Routing routing) {
         Bank.withSecondLevelCache(routing.of(primaryPool, replicaPool))
                 .withPropertyValues(SAME_ROWS, NO_LAG)

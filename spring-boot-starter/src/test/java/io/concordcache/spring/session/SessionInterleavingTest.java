@@ -3,6 +3,7 @@ package io.concordcache.spring.session;
 import static io.concordcache.spring.session.Interleaving.pause;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import jakarta.servlet.ServletException;
@@ -79,6 +80,7 @@ class SessionInterleavingTest {
 
     @Test
     @Tag("slow")
+    @Tag("sampled")
     void anyRequestsWithManySeeds() {
         run(5_000, SessionInterleavingTest::anyActions);
     }
@@ -90,7 +92,7 @@ class SessionInterleavingTest {
     }
 
     private void run(int seeds, Function<Random, List<Action>> choice) {
-        for (int seed = 0; seed < seeds; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(seeds); seed++) {
             Random random = new Random(new SplittableRandom(seed).nextLong());
             List<Action> actions = choice.apply(random);
             try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
@@ -159,7 +160,7 @@ class MemberLogTest {
     @EnumSource(Durability.class)
     @Tag("sampled")
     void matchesAListModel(Durability durability) throws Exception {
-        for (int seed = 0; seed < SampleSize.of("log.seeds", 12); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(SampleSize.of("log.seeds", 12)); seed++) {
             Random random = new Random(seed);
             List<LogEntryProto> model = new ArrayList<>();
             MemberLog log = open(durability, -1);

@@ -2,12 +2,14 @@ package io.concordcache.raft.ratis.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.ratis.replication.ReplicationPriority.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.ratis.util.Timestamp;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplicationPriorityTest {
@@ -38,10 +40,11 @@ class ReplicationPriorityTest {
     }
 
     @Test
+    @Tag("sampled")
     void aMajorityAlwaysGetsEntriesAtOnce() {
-        for (int seed = 0; seed < 5_000; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(5_000); seed++) {
             Random random = new Random(seed);
-            int voters = 2 + seed % 6;
+            int voters = 2 + Math.floorMod(seed, 6);
             List<Progress> followers = Stream.generate(() -> new Progress(
                             random.nextInt(3), random.nextInt(4) == 0, Timestamp.valueOf(random.nextInt(4))))
                     .limit(voters - 1)

@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.ratis.ThreadInterleaver;
 import io.concordcache.raft.ratis.ThreadInterleaver.ScheduledThread;
 import java.io.IOException;
@@ -167,8 +168,8 @@ class FollowerLogSimulationTest {
                 .build();
     }
 
-    private static List<Long> broken(Guard guard, Disk disk) {
-        return LongStream.range(0, SEEDS)
+    private static List<Long> broken(Guard guard, Disk disk, long firstSeed) {
+        return LongStream.range(firstSeed, firstSeed + SEEDS)
                 .filter(seed -> !new Simulation(seed, guard, disk).holds())
                 .boxed()
                 .toList();
@@ -176,8 +177,9 @@ class FollowerLogSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("sampled")
     void committedEntriesStayOnTheFollowersDisk(Disk disk) {
-        assertThat(broken(follower -> new FollowerAckGuard(follower)::append, disk))
+        assertThat(broken(follower -> new FollowerAckGuard(follower)::append, disk, Seeds.of(0)))
                 .isEmpty();
     }
 
@@ -188,6 +190,6 @@ class FollowerLogSimulationTest {
     @ParameterizedTest
     @EnumSource
     void committedEntriesAreLostWithoutTheGuard(Disk disk) {
-        assertThat(broken(follower -> follower::append, disk)).isNotEmpty();
+        assertThat(broken(follower -> follower::append, disk, 0)).isNotEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.raft.shard.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardOperatorSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.shard.seeds", 240);
-    private static final long FIRST = Long.getLong("concord.shard.first", 0);
+    private static final long FIRST = Seeds.of("concord.shard.first", 0);
 
     /** Null if all invariants hold. */
     private static Violation run(ShardOperatorSimulation simulation) {

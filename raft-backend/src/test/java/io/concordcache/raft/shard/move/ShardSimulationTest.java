@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.shard.seeds", 240);
-    private static final long FIRST = Long.getLong("concord.shard.first", 0);
+    private static final long FIRST = Seeds.of("concord.shard.first", 0);
     private static final int TRACE_LINES = 300;
 
     /** Null if all invariants hold. */
