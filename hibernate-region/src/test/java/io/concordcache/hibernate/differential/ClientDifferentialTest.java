@@ -7,6 +7,7 @@ import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** Runs without the query cache, as Hibernate does by default. */
@@ -19,6 +20,11 @@ class ClientDifferentialTest extends DifferentialContract {
         ClientSettings settings =
                 ClientSettings.of("concord", closeLater(LocalCluster.start(1)).members());
         return List.of(closeLater(ClientStore.connect(settings)), closeLater(ClientStore.connect(settings)));
+    }
+
+    @Override
+    Stream<Model> selectedModels() {
+        return share(1, 3);
     }
 
     @Override

@@ -46,6 +46,8 @@ final class Comparison implements AutoCloseable {
     /** Null unless the nodes watch changes by plain SQL. */
     private final SessionFactory outside;
 
+    private boolean shrinks = true;
+    private long transactions;
     private long failedTransactions;
 
     /**
@@ -91,6 +93,11 @@ final class Comparison implements AutoCloseable {
         return nodes;
     }
 
+    /** Reports differences as they are found, which saves most of a canary's time. */
+    void disableShrinking() {
+        shrinks = false;
+    }
+
     /** Runs one round for each seed, and describes the first difference by the fewest steps that show it. */
     Optional<String> findDifference(long firstSeed, long rounds) {
         return findDifference(
@@ -107,7 +114,7 @@ final class Comparison implements AutoCloseable {
         for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
             Difference found = replay(generator.apply(new Random(new SplittableRandom(seed).nextLong())));
             if (found != null) {
-                return Optional.of(model + ", seed " + seed + ":\n" + shrink(found));
+                return Optional.of(model + ", seed " + seed + ":\n" + (shrinks ? shrink(found) : found));
             }
         }
         return Optional.empty();
@@ -139,6 +146,7 @@ final class Comparison implements AutoCloseable {
             if (wrongHits() > wrongBefore) {
                 return new Difference(scripts.subList(0, i + 1), expected, List.of(ALARM));
             }
+            transactions++;
             failedTransactions += expected.stream()
                     .filter(result -> result.startsWith(ScriptRunner.FAILED))
                     .count();
@@ -224,6 +232,10 @@ final class Comparison implements AutoCloseable {
                 .map(SessionFactory::getStatistics)
                 .mapToLong(counter)
                 .sum();
+    }
+
+    long transactions() {
+        return transactions;
     }
 
     /** Returns how many transactions failed alike on both sides, for example on a constraint. */

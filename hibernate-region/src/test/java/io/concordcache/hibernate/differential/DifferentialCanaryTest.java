@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
@@ -69,7 +70,12 @@ class DifferentialCanaryTest {
     @ParameterizedTest
     @EnumSource
     void theComparisonDetectsAMissingRule(Canary canary) throws ReflectiveOperationException {
-        assertThat(findDifference(canary, Map.of()))
+        assertThat(findDifference(canary, Map.of())).isPresent();
+    }
+
+    @Test
+    void aFindingIsShrunk() throws ReflectiveOperationException {
+        assertThat(findDifference(Canary.INVERSE_ONE_TO_MANY, Map.of(), comparison -> {}))
                 .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
     }
 
@@ -83,12 +89,18 @@ class DifferentialCanaryTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNIQUE_KEYS")
     @Tag("long")
+    @Tag("canary")
     void verificationReportsAMissingRule(Canary canary) throws ReflectiveOperationException {
         assertThat(findDifference(canary, VerifiedHits.EVERY_HIT))
                 .hasValueSatisfying(report -> assertThat(report).contains(Comparison.ALARM));
     }
 
     private static Optional<String> findDifference(Canary canary, Map<String, ?> settings)
+            throws ReflectiveOperationException {
+        return findDifference(canary, settings, Comparison::disableShrinking);
+    }
+
+    private static Optional<String> findDifference(Canary canary, Map<String, ?> settings, Consumer<Comparison> setup)
             throws ReflectiveOperationException {
         try (LocalStore store = Stores.local(System::currentTimeMillis);
                 Comparison comparison = new Comparison(
@@ -102,7 +114,11 @@ class DifferentialCanaryTest {
                                         .getRegion())
                                 .context());
             }
-            return comparison.findDifference(0, 200);
+            setup.accept(comparison);
+            Optional<String> report = comparison.findDifference(0, 200);
+            report.flatMap(text -> text.lines().findFirst())
+                    .ifPresent(line -> System.out.println(canary + " is caught in " + line));
+            return report;
         }
     }
 

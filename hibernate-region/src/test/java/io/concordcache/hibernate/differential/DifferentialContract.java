@@ -3,7 +3,9 @@ package io.concordcache.hibernate.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.store.CacheStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
 abstract class DifferentialContract {
+    private static final double MIN_HIT_RATIO = 0.1;
+
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private List<? extends CacheStore> stores;
 
@@ -42,6 +46,15 @@ abstract class DifferentialContract {
 
     Stream<Model> models() {
         return Stream.of(Model.values()).filter(model -> !model.testsCacheability());
+    }
+
+    /** Returns the mappings that get random transactions in this run. */
+    abstract Stream<Model> selectedModels();
+
+    /** Returns this deployment's share of the mappings, and those with probes. */
+    final Stream<Model> share(int deployment, int deployments) {
+        List<Model> share = Rotation.share(models().toList(), deployment, deployments);
+        return models().filter(model -> share.contains(model) || probes(model));
     }
 
     /** Returns whether the gate may run a single round, which must have enough hits. */
@@ -72,14 +85,19 @@ abstract class DifferentialContract {
     }
 
     @ParameterizedTest
-    @MethodSource("models")
+    @MethodSource("selectedModels")
     void theCacheChangesNoAnswer(Model model) {
         long rounds =
                 isSampled(model) ? SampleSize.of("differential.rounds", 2) : Long.getLong("differential.rounds", 2);
         long firstSeed = firstSeed();
-        long transactions = rounds * Comparison.ROUND_TRANSACTIONS;
         try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings(model))) {
-            assertThat(comparison.findDifference(firstSeed, rounds)).isEmpty();
+            Seeds.runRounds(
+                    firstSeed,
+                    rounds,
+                    seed -> assertThat(comparison.findDifference(seed, 1)).isEmpty(),
+                    () -> (model.testsCacheability() || comparison.hitRatio() > MIN_HIT_RATIO)
+                            && comparison.failedTransactions() < comparison.transactions() / 4);
+            long transactions = comparison.transactions();
 
             System.out.printf(
                     Locale.ROOT,
@@ -90,7 +108,7 @@ abstract class DifferentialContract {
                     comparison.hitRatio(),
                     comparison.sum(Statistics::getQueryCacheHitCount));
             if (!model.testsCacheability()) {
-                assertThat(comparison.hitRatio()).isGreaterThan(0.1);
+                assertThat(comparison.hitRatio()).isGreaterThan(MIN_HIT_RATIO);
             }
             assertThat(comparison.failedTransactions()).isLessThan(transactions / 4);
 
@@ -120,7 +138,7 @@ abstract class DifferentialContract {
 
     /** Each subclass takes other seeds. */
     private long firstSeed() {
-        return Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
+        return Seeds.of("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
     }
 
     Stream<Model> modelsWithoutConstraints() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs interleaved transactions beside the previous release, on PostgreSQL, and with every mapping. */
 @Tag("system")
@@ -30,6 +30,8 @@ class InterleavedIT {
     private static final Set<InterleavedModel> WRONG_IN_0_4_0 =
             Set.of(InterleavedModel.SOFT_DELETE, InterleavedModel.DELETED_TARGETS, InterleavedModel.CASCADES);
 
+    record Setup(Layout layout, Mode mode, int rounds) {}
+
     @Test
     void besideThePreviousRelease() throws Exception {
         try (Deployment deployment = new Deployment(Layout.MIXED_RELEASES)) {
@@ -40,46 +42,52 @@ class InterleavedIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "SINGLE_NODE, PLAIN, 25",
-        "SINGLE_NODE, QUERY_CACHE, 10",
-        "SINGLE_NODE, BATCHES, 25",
-        "SINGLE_NODE, REPEATABLE_READ, 10",
-        "MIXED_RELEASES, PLAIN, 15",
-        "MIXED_RELEASES, QUERY_CACHE, 5",
-        "BESIDE_0_4_0, PLAIN, 15",
-        "BESIDE_0_4_0_AT_LEVEL_3, QUERY_CACHE, 5"
-    })
-    @Tag("long")
-    void eachMappingOnH2(Layout layout, Mode mode, int rounds) throws Exception {
-        runEachMapping(layout, mode, rounds, Interleavings::h2);
+    static List<Setup> h2Setups() {
+        return List.of(
+                new Setup(Layout.SINGLE_NODE, Mode.PLAIN, 25),
+                new Setup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, 10),
+                new Setup(Layout.SINGLE_NODE, Mode.BATCHES, 25),
+                new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
+                new Setup(Layout.MIXED_RELEASES, Mode.PLAIN, 15),
+                new Setup(Layout.MIXED_RELEASES, Mode.QUERY_CACHE, 5),
+                new Setup(Layout.BESIDE_0_4_0, Mode.PLAIN, 15),
+                new Setup(Layout.BESIDE_0_4_0_AT_LEVEL_3, Mode.QUERY_CACHE, 5));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "CLIENTS, PLAIN, 10",
-        "SINGLE_NODE, REPEATABLE_READ, 10",
-        "MIXED_RELEASES, BATCHES, 10",
-        "BESIDE_0_4_0, BATCHES, 10"
-    })
+    @MethodSource("h2Setups")
     @Tag("long")
-    void eachMappingOnPostgresql(Layout layout, Mode mode, int rounds, @TempDir Path directory) throws Exception {
+    void eachMappingOnH2(Setup setup) throws Exception {
+        runEachMapping(setup, h2Setups(), Interleavings::h2);
+    }
+
+    static List<Setup> postgresqlSetups() {
+        return List.of(
+                new Setup(Layout.CLIENTS, Mode.PLAIN, 10),
+                new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
+                new Setup(Layout.MIXED_RELEASES, Mode.BATCHES, 10),
+                new Setup(Layout.BESIDE_0_4_0, Mode.BATCHES, 10));
+    }
+
+    @ParameterizedTest
+    @MethodSource("postgresqlSetups")
+    @Tag("long")
+    void eachMappingOnPostgresql(Setup setup, @TempDir Path directory) throws Exception {
         try (PostgresqlServer server = new PostgresqlServer(directory)) {
-            runEachMapping(layout, mode, rounds, server::createDatabase);
+            runEachMapping(setup, postgresqlSetups(), server::createDatabase);
         }
     }
 
-    private static void runEachMapping(Layout layout, Mode mode, int rounds, Supplier<String> databases)
-            throws Exception {
+    private static void runEachMapping(Setup setup, List<Setup> all, Supplier<String> databases) throws Exception {
+        Layout layout = setup.layout();
         try (Deployment deployment = new Deployment(layout)) {
             if (layout == Layout.CLIENTS) {
                 deployment.withAsyncUnlocks();
             }
-            assertAll(InterleavedModel.selected()
+            assertAll(InterleavedModel.selected(all.indexOf(setup), all.size())
                     .filter(model -> !layout.isBeside040() || !WRONG_IN_0_4_0.contains(model))
-                    .<Executable>map(model ->
-                            () -> Interleavings.assertNoDifference(deployment, databases.get(), model, mode, rounds)));
+                    .<Executable>map(model -> () -> Interleavings.assertNoDifference(
+                            deployment, databases.get(), model, setup.mode(), setup.rounds())));
         }
     }
 }

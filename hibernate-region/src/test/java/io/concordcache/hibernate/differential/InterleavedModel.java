@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.differential;
 
+import io.concordcache.raft.fuzz.Rotation;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -54,8 +55,9 @@ enum InterleavedModel {
         entities = model.entities();
     }
 
-    static Stream<InterleavedModel> selected() {
-        return Stream.of(values())
+    /** Returns the mappings that one of several setups runs. */
+    static Stream<InterleavedModel> selected(int setup, int setups) {
+        return Rotation.share(List.of(values()), setup, setups).stream()
                 .filter(model -> model.name().matches(System.getProperty("interleaved.models", ".*")));
     }
 

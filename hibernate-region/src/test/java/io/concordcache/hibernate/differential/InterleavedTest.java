@@ -52,6 +52,7 @@ class InterleavedTest {
     }
 
     @ParameterizedTest
+    @Tag("canary")
     @EnumSource
     @Tag("one-version")
     void aWeakenedLockIsDetected(LockCanary canary) throws Exception {

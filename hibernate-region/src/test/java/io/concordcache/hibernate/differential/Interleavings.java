@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
+import io.concordcache.raft.fuzz.Seeds;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,17 +26,25 @@ final class Interleavings {
     /** Each mode takes other seeds. */
     static void assertNoDifference(Deployment deployment, String url, InterleavedModel model, Mode mode, int rounds)
             throws SQLException {
-        long firstSeed = Long.getLong("interleaved.first", mode.name().hashCode() & 0xfffff);
+        long firstSeed = Seeds.of("interleaved.first", mode.name().hashCode() & 0xfffff);
         try (InterleavedNodes nodes = new InterleavedNodes(deployment, url, model, mode)) {
-            assertThat(findDifference(nodes, model, firstSeed, Integer.getInteger("interleaved.rounds", rounds)))
-                    .as("%s", mode)
-                    .isEmpty();
+            Seeds.runRounds(
+                    firstSeed,
+                    Integer.getInteger("interleaved.rounds", rounds),
+                    seed -> assertThat(findDifference(nodes, model, seed, 1))
+                            .as("%s", mode)
+                            .isEmpty(),
+                    () -> hits(nodes, 0) > 0 && hits(nodes, 1) > 0);
             for (int node = 0; node < 2; node++) {
-                assertThat(nodes.get(node).getStatistics().getSecondLevelCacheHitCount())
+                assertThat(hits(nodes, node))
                         .as("hits of %s on node %d", model, node)
                         .isPositive();
             }
         }
+    }
+
+    static long hits(InterleavedNodes nodes, int node) {
+        return nodes.get(node).getStatistics().getSecondLevelCacheHitCount();
     }
 
     /** Runs one round for each seed, and describes the first difference by the fewest events that show it. */

@@ -8,12 +8,14 @@ import io.concordcache.hibernate.Deployment.Layout;
 import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
+import io.concordcache.raft.fuzz.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
@@ -32,10 +34,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
 abstract class IsolationContract {
-    private static final long FIRST_SEED = Long.getLong("interleaved.first", 0);
+    private static final long FIRST_SEED = Seeds.of("interleaved.first", 0);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private DatabaseServer server;
+
+    /** Numbers the subclasses from 0, so that each mapping meets each level on one of their servers. */
+    abstract int serverIndex();
 
     abstract DatabaseServer startServer(Path directory) throws Exception;
 
@@ -70,8 +75,10 @@ abstract class IsolationContract {
         compare(Layout.SINGLE_NODE, level, Anomaly.MODEL, 2);
     }
 
-    static Stream<Arguments> levelsAndMappings() {
-        return levels().stream().flatMap(level -> InterleavedModel.selected().map(model -> Arguments.of(level, model)));
+    Stream<Arguments> levelsAndMappings() {
+        return levels().stream()
+                .flatMap(level -> InterleavedModel.selected(serverIndex() + levels().indexOf(level), levels().size())
+                        .map(model -> Arguments.of(level, model)));
     }
 
     @ParameterizedTest
@@ -90,6 +97,7 @@ abstract class IsolationContract {
 
     @ParameterizedTest
     @EnumSource(names = {"REPEATABLE_READ", "SERIALIZABLE"})
+    @Tag("canary")
     void anIgnoredLevelIsDetected(Mode level) throws Exception {
         InterleavedModel model = Anomaly.MODEL;
         Map<String, String> canary = Map.of("hibernate.cache.concord.isolation", "ignore");
@@ -107,30 +115,37 @@ abstract class IsolationContract {
         try (Deployment deployment = new Deployment(layout);
                 InterleavedNodes nodes = new InterleavedNodes(deployment, createDatabase(level), model, level)) {
             IsolationComparison comparison = new IsolationComparison(nodes, model);
-            assertNoFinding(model, rounds, comparison::findDifference);
-            if (level == Mode.READ_COMMITTED || level == Mode.REPEATABLE_READ) {
-                assertThat(nodes.get(0).getStatistics().getSecondLevelCacheHitCount())
-                        .as("hits of %s", model)
-                        .isPositive();
+            boolean expectsHits = level == Mode.READ_COMMITTED || level == Mode.REPEATABLE_READ;
+            assertNoFinding(
+                    model, rounds, comparison::findDifference, () -> !expectsHits || Interleavings.hits(nodes, 0) > 0);
+            if (expectsHits) {
+                assertThat(Interleavings.hits(nodes, 0)).as("hits of %s", model).isPositive();
             }
             if (nodes.hitsPrecedeSnapshot()) {
                 try (EhcacheLoader loader = new EhcacheLoader();
                         SessionFactory ehcache = nodes.openWith(loader.settings())) {
-                    assertNoFinding(model, rounds, events -> comparison.findDisadvantage(ehcache, events));
+                    assertNoFinding(model, rounds, events -> comparison.findDisadvantage(ehcache, events), () -> true);
                 }
             }
         }
     }
 
     private static void assertNoFinding(
-            InterleavedModel model, int rounds, Function<List<Event>, Optional<Finding>> check) {
+            InterleavedModel model,
+            int rounds,
+            Function<List<Event>, Optional<Finding>> check,
+            BooleanSupplier isCovered) {
         if (model == Anomaly.MODEL) {
             assertThat(Anomaly.values())
                     .allSatisfy(anomaly ->
                             assertThat(check.apply(anomaly.schedule())).isEmpty());
         }
-        assertThat(Interleavings.search(
-                        model, FIRST_SEED, rounds, random -> TransactionPair.round(model, random), check))
-                .isEmpty();
+        Seeds.runRounds(
+                FIRST_SEED,
+                rounds,
+                seed -> assertThat(Interleavings.search(
+                                model, seed, 1, random -> TransactionPair.round(model, random), check))
+                        .isEmpty(),
+                isCovered);
     }
 }

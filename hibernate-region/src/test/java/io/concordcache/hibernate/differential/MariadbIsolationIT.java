@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("system")
 class MariadbIsolationIT extends IsolationContract {
     @Override
+    int serverIndex() {
+        return 1;
+    }
+
+    @Override
     DatabaseServer startServer(Path directory) throws Exception {
         return closeLater(DatabaseServer.start(Database.MARIADB, directory));
     }

@@ -5,6 +5,7 @@ import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
@@ -14,6 +15,11 @@ class MemberDifferentialTest extends DifferentialContract {
     List<? extends CacheStore> startStores() throws IOException {
         LocalCluster cluster = closeLater(LocalCluster.start(3));
         return List.of(cluster.store(cluster.leader()), cluster.follower());
+    }
+
+    @Override
+    Stream<Model> selectedModels() {
+        return share(0, 3);
     }
 
     @Override

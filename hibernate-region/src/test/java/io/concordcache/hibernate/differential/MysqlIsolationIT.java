@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class MysqlIsolationIT extends IsolationContract {
     @Override
+    int serverIndex() {
+        return 3;
+    }
+
+    @Override
     DatabaseServer startServer(Path directory) throws Exception {
         DatabaseServer server = closeLater(DatabaseServer.start(Database.MYSQL, directory));
         closeLater(new LockWaitCanceller(server.adminUrl(server.createDatabase())));

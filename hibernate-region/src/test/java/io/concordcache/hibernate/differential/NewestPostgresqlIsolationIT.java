@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class NewestPostgresqlIsolationIT extends IsolationContract {
     @Override
+    int serverIndex() {
+        return 2;
+    }
+
+    @Override
     DatabaseServer startServer(Path directory) throws Exception {
         return closeLater(DatabaseServer.start(Database.NEWEST_POSTGRESQL, directory));
     }

@@ -13,6 +13,11 @@ class PgBouncerIsolationIT extends IsolationContract {
     private PgBouncer pool;
 
     @Override
+    int serverIndex() {
+        return 4;
+    }
+
+    @Override
     DatabaseServer startServer(Path directory) throws Exception {
         PostgresqlServer server = closeLater(new PostgresqlServer(directory));
         pool = closeLater(server.startPgBouncer());

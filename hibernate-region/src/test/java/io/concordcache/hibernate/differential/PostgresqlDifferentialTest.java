@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,11 @@ class PostgresqlDifferentialTest extends DifferentialContract {
         LocalCluster cluster = closeLater(LocalCluster.start(1));
         return List.of(
                 cluster.store("m1"), closeLater(ClientStore.connect(ClientSettings.of("concord", cluster.members()))));
+    }
+
+    @Override
+    Stream<Model> selectedModels() {
+        return share(2, 3);
     }
 
     @Override

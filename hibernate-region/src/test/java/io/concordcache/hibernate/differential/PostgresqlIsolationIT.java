@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("system")
 class PostgresqlIsolationIT extends IsolationContract {
     @Override
+    int serverIndex() {
+        return 0;
+    }
+
+    @Override
     DatabaseServer startServer(Path directory) throws Exception {
         return closeLater(DatabaseServer.start(Database.POSTGRESQL, directory));
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every mapping on a single node and MySQL or MariaDB, at the server's default isolation level. */
+/** Runs the mappings on a single node and MySQL or MariaDB, at the server's default isolation level. */
 abstract class ServerDifferentialContract extends DifferentialContract {
     private DatabaseServer server;
 

@@ -21,6 +21,11 @@ class SingleNodeDifferentialTest extends DifferentialContract {
     }
 
     @Override
+    Stream<Model> selectedModels() {
+        return models();
+    }
+
+    @Override
     boolean isSampled(Model model) {
         return false;
     }

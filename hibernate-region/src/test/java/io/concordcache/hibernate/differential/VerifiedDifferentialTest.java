@@ -9,6 +9,7 @@ import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
+import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(QuietHibernate.class)
 class VerifiedDifferentialTest {
     private static final long ROUNDS = Long.getLong("differential.rounds", 1);
-    private static final long FIRST_SEED = Long.getLong("differential.first", 0);
+    private static final long FIRST_SEED = Seeds.of("differential.first", 0);
 
     static Stream<Model> models() {
         return Stream.of(Model.values()).filter(Model::isSupported);
@@ -65,7 +66,13 @@ class VerifiedDifferentialTest {
             try (Deployment deployment = new Deployment(Layout.SINGLE_NODE);
                     InterleavedNodes nodes =
                             new InterleavedNodes(deployment, Interleavings.h2(), model, mode, VerifiedHits.EVERY_HIT)) {
-                assertThat(findAlarm(nodes, model, 2 * ROUNDS)).as("%s", mode).isEmpty();
+                Seeds.runRounds(
+                        FIRST_SEED,
+                        2 * ROUNDS,
+                        seed -> assertThat(findAlarm(nodes, model, seed, 1))
+                                .as("%s", mode)
+                                .isEmpty(),
+                        () -> hits(nodes).verified() > 0);
 
                 System.out.println(model + ", " + mode + ": " + hits(nodes));
                 assertThat(hits(nodes).verified()).as("%s", mode).isPositive();
@@ -75,6 +82,7 @@ class VerifiedDifferentialTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("canary")
     @Tag("long")
     @Tag("one-version")
     void aWeakenedLockIsReported(LockCanary canary) throws Exception {
@@ -82,14 +90,15 @@ class VerifiedDifferentialTest {
         try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);
                 InterleavedNodes nodes = new InterleavedNodes(
                         deployment, Interleavings.h2(), model, Mode.PLAIN, VerifiedHits.EVERY_HIT)) {
-            assertThat(findAlarm(nodes, model, 200))
+            assertThat(findAlarm(nodes, model, 0, 200))
                     .hasValueSatisfying(report -> assertThat(report).endsWith(Comparison.ALARM));
         }
     }
 
     /** Describes the first wrong answer or reported hit. */
-    private static Optional<String> findAlarm(InterleavedNodes nodes, InterleavedModel model, long rounds) {
-        return Interleavings.search(model, FIRST_SEED, rounds, random -> Episode.round(model, random), events -> {
+    private static Optional<String> findAlarm(
+            InterleavedNodes nodes, InterleavedModel model, long firstSeed, long rounds) {
+        return Interleavings.search(model, firstSeed, rounds, random -> Episode.round(model, random), events -> {
             long before = hits(nodes).wrong();
             return ScheduleRunner.run(nodes, events)
                     .or(() -> hits(nodes).wrong() > before
