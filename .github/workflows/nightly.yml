@@ -15,11 +15,7 @@ defaults:
 jobs:
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 360 # the limit of a hosted runner, and too short for all steps
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [long, versions, others]
+    timeout-minutes: 240 # 150 for the tests; the rest for downloads and the builds of older releases
     container: # the tests use Debian's packages, and create network namespaces and mounts
       image: debian:bookworm
       options: --privileged --init --shm-size=4g
@@ -34,18 +30,11 @@ jobs:
         with:
           init-shell: none
       - run: tests/install-databases
-      - name: tests/run all
-        run: | # the inventory must run with the steps whose classes and reports it reads
-          awk '/^[a-z]/ {
-            part = "others"
-            if (/^(lint|console|frameworks|long-|interleaved|isolation-|inventory)/) part = "long"
-            if (/^(sampled|other-versions|hibernate-|differential)/) part = "versions"
-            if (part == "${{ matrix.part }}") print $1
-          }' tests/steps | xargs tests/run all
+      - run: tests/run all
       - uses: actions/upload-artifact@v5
         if: always()
         with:
-          name: results-${{ matrix.part }}
+          name: results
           path: |
             tests/target/all
             */target/faults

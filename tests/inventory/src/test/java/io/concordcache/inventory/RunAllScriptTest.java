@@ -34,7 +34,7 @@ class RunAllScriptTest {
     @BeforeEach
     void copyScripts() throws IOException {
         Path tests = Files.createDirectory(root.resolve("tests"));
-        for (String script : List.of("run", "all", "prerequisites")) {
+        for (String script : List.of("run", "all", "seed.sh", "prerequisites")) {
             Files.copy(Path.of("..", script), tests.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
     }
@@ -81,6 +81,76 @@ class RunAllScriptTest {
         assertThat(start("c").exitsWith(2)).contains("'c'", "the steps are a b");
 
         assertThat(ran()).containsExactly("b", "a", "b");
+    }
+
+    @Test
+    void eachRunTakesANewSeedUnlessItResumesOrReplays() throws Exception {
+        steps("a - echo $TEST_SEED >>ran; false");
+
+        String printed = start().exitsWith(1);
+        String seed = ran().get(0);
+        start("--resume").exitsWith(1);
+        start().exitsWith(1);
+        start("--seed", seed, "a").exitsWith(1);
+
+        assertThat(ran()).map(seed::equals).containsExactly(true, true, false, true);
+        assertThat(printed)
+                .contains("Seed " + seed + "; replay with tests/run all --seed " + seed + "\n")
+                .containsPattern("a +failed .* " + seed + " .* replay with tests/run all --seed " + seed + " a\n");
+    }
+
+    @Test
+    void aBadSeedIsRefused() throws Exception {
+        steps("a - true");
+
+        assertThat(start("--seed").exitsWith(2)).contains("--seed needs a number");
+        for (String seed : List.of("a", "0", "-1", "010", "1000000000")) {
+            assertThat(start("--seed", seed).exitsWith(2)).contains("not '" + seed + "'");
+        }
+    }
+
+    @Test
+    void theSeedSelectsOneStepOfEachRotation() throws Exception {
+        steps("[rotate]", "a - echo a >>ran", "b - echo b >>ran", "[rotate]", "x - echo x >>ran", "y - echo y >>ran");
+
+        for (String seed : List.of("4", "5", "6", "7")) {
+            assertThat(start("--seed", seed).exitsWith(0)).contains("2 passed, 0 failed, 0 not run");
+        }
+        start("--seed", "7", "a").exitsWith(0);
+
+        assertThat(ran()).containsExactly("a", "x", "b", "x", "a", "y", "b", "y", "a");
+    }
+
+    @Test
+    void theFullRunHasAllStepsAtFullSizeAndItsOwnResults() throws Exception {
+        steps(
+                "[rotate]",
+                "a - echo $(size small large) >>ran",
+                "b - echo b >>ran",
+                "[normal]",
+                "c - echo c >>ran",
+                "[full]",
+                "d - echo d >>ran; false");
+
+        start("--seed", "2").exitsWith(0);
+        assertThat(start("--full", "--resume", "--seed", "2").exitsWith(1))
+                .contains("replay with tests/run all --full --seed 2 d");
+
+        assertThat(ran()).containsExactly("small", "c", "large", "b", "d");
+    }
+
+    @Test
+    void aNamedTestPassesTheSeedAndTheMatrixToMaven() throws Exception {
+        steps(
+                "a - tests/run fuzz --print >>ran",
+                "b - unset TEST_MATRIX; tests/run fuzz --seed 8 --print >>ran",
+                "c - tests/run compatibility --print >>ran");
+
+        start("--seed", "7").exitsWith(0);
+
+        assertThat(ran().get(0)).endsWith("-Dtest.seed=7 -Dtest.matrix=pairwise");
+        assertThat(ran().get(1)).endsWith("-Dtest.seed=8 -Dtest.matrix=full");
+        assertThat(ran().get(2)).endsWith("compatibility/run");
     }
 
     @Test
