@@ -44,26 +44,30 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("one-version")
 class DifferentialCanaryTest {
     enum Canary {
-        OTHER_ENTITY_ON_THE_TABLE(Model.SHARED_TABLE),
-        INVERSE_MANY_TO_MANY(Model.MANY_TO_MANY),
-        INVERSE_ONE_TO_MANY(Model.ONE_TO_MANY),
-        HIDDEN_TARGETS(Model.DELETED_TARGETS),
-        SUBQUERIES(Model.FORMULAS),
-        CASCADES(Model.CASCADES),
-        SCHEMA_CASCADES(Model.SCHEMA_CASCADE),
-        QUERY_SPACES(Model.FORMULAS),
-        SHARED_BY_TENANTS(Model.TENANTS),
-        WRITTEN_STATE(Model.ALTERED_VALUES),
-        NATIVE_LOADS(Model.RESTRICTIONS),
-        PARTIAL_FETCHES(Model.BAGS),
-        UNIQUE_KEYS(Model.UNIQUE_KEY),
-        STATELESS_WRITES(Model.ELEMENTS),
-        FORCED_INCREMENTS(Model.JOINED);
+        OTHER_ENTITY_ON_THE_TABLE(Model.SHARED_TABLE, 0),
+        INVERSE_MANY_TO_MANY(Model.MANY_TO_MANY, 2),
+        INVERSE_ONE_TO_MANY(Model.ONE_TO_MANY, 0),
+        HIDDEN_TARGETS(Model.DELETED_TARGETS, 13),
+        SUBQUERIES(Model.FORMULAS, 0),
+        CASCADES(Model.CASCADES, 5),
+        SCHEMA_CASCADES(Model.SCHEMA_CASCADE, 3),
+        QUERY_SPACES(Model.FORMULAS, 3),
+        SHARED_BY_TENANTS(Model.TENANTS, 0),
+        WRITTEN_STATE(Model.ALTERED_VALUES, 0),
+        NATIVE_LOADS(Model.RESTRICTIONS, 5),
+        PARTIAL_FETCHES(Model.BAGS, 28),
+        UNIQUE_KEYS(Model.UNIQUE_KEY, 0),
+        STATELESS_WRITES(Model.ELEMENTS, 7),
+        FORCED_INCREMENTS(Model.JOINED, 14);
 
         private final Model model;
 
-        Canary(Model model) {
+        /** Known to find the difference. The search goes on if a change of the generator has moved it. */
+        private final long firstSeed;
+
+        Canary(Model model, long firstSeed) {
             this.model = model;
+            this.firstSeed = firstSeed;
         }
     }
 
@@ -115,7 +119,7 @@ class DifferentialCanaryTest {
                                 .context());
             }
             setup.accept(comparison);
-            Optional<String> report = comparison.findDifference(0, 200);
+            Optional<String> report = comparison.findDifference(canary.firstSeed, 200);
             report.flatMap(text -> text.lines().findFirst())
                     .ifPresent(line -> System.out.println(canary + " is caught in " + line));
             return report;
