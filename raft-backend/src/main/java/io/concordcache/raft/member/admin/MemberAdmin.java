@@ -43,12 +43,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Administers the cluster from this member, for local and remote callers. Thread-safe. */
 public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
     /** Must not change: joining members of release 0.3.0 match this text. */
@@ -96,8 +98,7 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
         this.channels = channels;
         this.snapshots = snapshots;
         this.recovery = new QuorumRecovery(supervisor, monitor, channels);
-        this.usage = new UsageCollector(
-                member -> channels.call(member, new Request.Usage(), ActivityCollector.CALL_TIMEOUT));
+        this.usage = new UsageCollector((member, request) -> channels.call(member, request, QUERY_TIMEOUT));
     }
 
     @Override
@@ -110,7 +111,8 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
         Response.ProbeResult own = monitor.probeResponse(null);
         MemberStatus ownStatus = own.status().withMemory(budgets.own());
         List<Member> all = own.all();
-        ActivityCollector activity = new ActivityCollector(cluster.self(), reporter.activity(), all, channels, timeout);
+        UnaryOperator<ClusterStatus> addActivity =
+                usage.askForActivity(cluster.self(), reporter.activity(), all, timeout);
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
         for (Member member : all.isEmpty() ? cluster.members() : all) {
             asked.put(
@@ -141,7 +143,7 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
         List<MemberStatus> members = leader != null && isStarting
                 ? answers.stream().map(this::markedIfOwn).toList()
                 : answers;
-        return activity.addTo(new ClusterStatus(
+        return addActivity.apply(new ClusterStatus(
                 settings.clusterName(), leader, term, members, own.clusterId().text(), levels.level()));
     }
 
@@ -162,7 +164,7 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
 
     /** Names no ids, so that the member asks no other. */
     private CompletableFuture<Map<String, String>> releaseOf(Member member) {
-        return channels.call(member, new Request.Releases(List.of()), ActivityCollector.CALL_TIMEOUT)
+        return channels.call(member, new Request.Releases(List.of()), QUERY_TIMEOUT)
                 .<Map<String, String>>handle((response, failure) ->
                         response instanceof Response.Releases known ? known.versions() : Map.of())
                 .completeOnTimeout(Map.of(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

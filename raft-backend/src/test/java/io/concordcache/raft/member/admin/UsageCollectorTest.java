@@ -20,7 +20,7 @@ class UsageCollectorTest {
     private static final MemberUsage USAGE = new MemberUsage(Map.of("orders", new ReadCounts(1, 2)), List.of());
 
     private CompletableFuture<Response> answer = new CompletableFuture<>();
-    private final UsageCollector collector = new UsageCollector(member -> answer);
+    private final UsageCollector collector = new UsageCollector((member, request) -> answer);
 
     private @Nullable MemberUsage usageOfOther() {
         return collector.collect(SELF, USAGE, List.of(SELF, OTHER)).get("b");
