@@ -7,23 +7,28 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.InstrumentedStore;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
-import io.concordcache.raft.store.StoreObserver;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
-import io.concordcache.raft.store.Tracing;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -39,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * The store as one open cache sees it. Callers keep using the cache's first id; the view substitutes the current one, and retries a call
  * after {@link CacheRecreator} has recreated a lost cache. Subscriptions go through {@link WeakSubscriptions}. Thread-safe.
  */
-final class StoreView implements CacheStore {
+final class StoreView implements InstrumentedStore {
     private final CacheStore store;
+    private final StoreInstruments instruments;
     private final String name;
     private final long firstId;
     /** Whether a read may need a message. */
@@ -51,6 +57,7 @@ final class StoreView implements CacheStore {
 
     StoreView(CacheStore store, String name, long cacheId) {
         this.store = store;
+        this.instruments = StoreInstruments.of(store);
         this.name = name;
         this.firstId = cacheId;
         this.isClient = store.metrics().member() == null;
@@ -327,8 +334,23 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public @Nullable CacheInfo cache(String cacheName, ReadLevel level) {
+        return store.cache(cacheName, level);
+    }
+
+    @Override
+    public CacheDefinition serverDefinition(String cacheName) {
+        return store.serverDefinition(cacheName);
+    }
+
+    @Override
     public List<CacheInfo> caches() {
         return store.caches();
+    }
+
+    @Override
+    public boolean hasSameCaches(List<CacheInfo> listed) {
+        return store.hasSameCaches(listed);
     }
 
     @Override
@@ -367,6 +389,38 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public void onLogReset() {
+        store.onLogReset();
+    }
+
+    @Override
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void beganAnew() {
+        onLogReset();
+    }
+
+    @Override
+    public boolean canLoseCaches() {
+        return store.canLoseCaches();
+    }
+
+    @Override
+    public boolean isClustered() {
+        return store.isClustered();
+    }
+
+    @Override
+    public long rollbacks() {
+        return store.rollbacks();
+    }
+
+    @Override
+    public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
+        return store.checkLost(recreator.id(), rollbacksBefore, remaining);
+    }
+
+    @Override
     public long nowMillis() {
         return store.nowMillis();
     }
@@ -397,6 +451,21 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public ShardState shardState() {
+        return store.shardState();
+    }
+
+    @Override
+    public @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        return store.exportSlots(partitionId, move, after);
+    }
+
+    @Override
+    public void copyTo(OutputStream out) throws IOException {
+        store.copyTo(out);
+    }
+
+    @Override
     public ClusterAdmin admin() {
         return store.admin();
     }
@@ -412,18 +481,13 @@ final class StoreView implements CacheStore {
     }
 
     @Override
-    public Subscription observe(StoreObserver observer) {
-        return store.observe(observer);
+    public List<EngineMetric> engineMetrics() {
+        return store.engineMetrics();
     }
 
     @Override
-    public void used(String cache, StoreObserver.Use use, long nanos) {
-        store.used(cache, use, nanos);
-    }
-
-    @Override
-    public @Nullable Tracing tracing() {
-        return store.tracing();
+    public StoreInstruments instruments() {
+        return instruments;
     }
 
     @Override

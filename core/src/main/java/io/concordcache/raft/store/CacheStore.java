@@ -363,7 +363,7 @@ public interface CacheStore extends AutoCloseable {
 
     /** Returns this JVM's counts of cleared Hibernate roles. For Concord's adapters. A wrapper returns those of its delegate. */
     default RoleClears roleClears() {
-        return RoleClears.ownedBy(this);
+        return StoreInstruments.ofCustomStore(this).roleClears();
     }
 
     /** Reports the latency of a cache operation, in nanoseconds, to the {@linkplain #observe observers}. */

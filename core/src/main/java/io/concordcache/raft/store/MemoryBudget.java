@@ -55,6 +55,7 @@ public final class MemoryBudget implements AutoCloseable {
     private final NearCachePool nearCaches = new NearCachePool(this::nearCacheLimit);
     private final LongAdder evictions = new LongAdder();
     private final LongAdder refusedWrites = new LongAdder();
+    private final LongAdder eventGaps = new LongAdder();
     private volatile Supplier<DataSize> data = () -> DataSize.EMPTY;
 
     MemoryBudget(MemoryLimit limit, boolean isMember, long heapBytes) {
@@ -210,6 +211,11 @@ public final class MemoryBudget implements AutoCloseable {
     /** Counts a write that was refused to stay within the budget. */
     public void refused() {
         refusedWrites.increment();
+    }
+
+    /** Returns the store's counter of event gaps, which an application's wrapper of the store reaches through this budget. */
+    LongAdder eventGaps() {
+        return eventGaps;
     }
 
     /** Returns the current use. */

@@ -1,9 +1,7 @@
 package io.concordcache.raft.store;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -13,28 +11,25 @@ import java.util.function.Consumer;
  * Internal to Concord.
  */
 public final class RoleClears {
-    private static final Map<CacheStore, RoleClears> BY_STORE = Collections.synchronizedMap(new WeakHashMap<>());
-
     /** Identifies one count. */
     public record Key(String cacheName, String role, String cause) {}
 
     private final Map<Key, Long> counts = new ConcurrentHashMap<>();
     private final List<Consumer<Key>> listeners = new CopyOnWriteArrayList<>();
-    private final RoleUses uses = new RoleUses();
+    private final StoreInstruments owner;
 
-    private RoleClears() {}
+    RoleClears(StoreInstruments owner) {
+        this.owner = owner;
+    }
 
-    RoleUses uses() {
-        return uses;
+    /** See {@link StoreInstruments#of}. */
+    StoreInstruments owner() {
+        return owner;
     }
 
     /** Returns the counts of a store. */
     public static RoleClears of(CacheStore store) {
         return store.roleClears();
-    }
-
-    static RoleClears ownedBy(CacheStore store) {
-        return BY_STORE.computeIfAbsent(store, unknown -> new RoleClears());
     }
 
     /** Counts one clear. Each distinct key is kept for the life of the store. */

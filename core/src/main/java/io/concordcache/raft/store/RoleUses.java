@@ -20,7 +20,7 @@ public final class RoleUses {
 
     /** Returns the counts of a store. */
     public static RoleUses of(CacheStore store) {
-        return store.roleClears().uses();
+        return StoreInstruments.of(store).roleUses();
     }
 
     /** Registers a source, which is called from any thread and must not block. */

@@ -185,10 +185,10 @@ final class MemberComponents {
             StoreRegistrations registrations,
             @Nullable Predecessor predecessor) {
         this.registrations = registrations;
-        this.observers = registrations.observers();
-        this.traces = registrations.traces();
+        this.observers = registrations.instruments().observers();
+        this.traces = registrations.instruments().traces();
         this.subscriptions = registrations.subscriptions();
-        this.meters = new MemberMeters(registrations.uses());
+        this.meters = new MemberMeters(registrations.instruments().cacheUses());
         this.settings = settings;
         this.cluster = settings.cluster();
         this.directory = directory;

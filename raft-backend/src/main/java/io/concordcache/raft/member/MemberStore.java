@@ -23,25 +23,21 @@ import io.concordcache.raft.ratis.RatisMeters;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.InstrumentedStore;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.ShardChange;
-import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
-import io.concordcache.raft.store.StoreObserver;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Succession;
-import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -51,7 +47,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,10 +56,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.concordcache.raft.member.read.ReadBarrier}. Writes go to the leader's log, and return once they are applied
  * on the leader and locally.
  */
-public final class MemberStore implements CacheStore {
+public final class MemberStore implements InstrumentedStore {
     private final MemberSettings settings;
     private final StoreRegistrations registrations;
-    private final SqlChangeSources sqlChanges = new SqlChangeSources();
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
@@ -78,8 +72,7 @@ public final class MemberStore implements CacheStore {
                         : new CircuitBreaker(null, settings.operationTimeout(), this::probe),
                 memory,
                 errors,
-                serverDefinitions,
-                RoleUses.of(this)::now);
+                serverDefinitions);
         try {
             this.supervisor = new MemberSupervisor(settings, registrations);
         } catch (RuntimeException | Error e) {
@@ -211,7 +204,7 @@ public final class MemberStore implements CacheStore {
             loads.forEach(this::writesFor);
             return components().writes.submitAll(loads);
         } catch (RequestRejectedException e) {
-            return CacheStore.super.submitLoads(loads);
+            return InstrumentedStore.super.submitLoads(loads);
         }
     }
 
@@ -391,33 +384,8 @@ public final class MemberStore implements CacheStore {
     }
 
     @Override
-    public Subscription observe(StoreObserver observer) {
-        return registrations.observers().add(observer);
-    }
-
-    @Override
-    public SqlChangeSources sqlChanges() {
-        return sqlChanges;
-    }
-
-    @Override
-    public Subscription countUse(String cache, Supplier<CacheUse> counts) {
-        return registrations.uses().add(cache, counts);
-    }
-
-    @Override
-    public void used(String cache, StoreObserver.Use use, long nanos) {
-        registrations.observers().used(cache, use, nanos);
-    }
-
-    @Override
-    public void trace(@Nullable Tracing tracing) {
-        registrations.traces().set(tracing);
-    }
-
-    @Override
-    public @Nullable Tracing tracing() {
-        return registrations.traces().get();
+    public StoreInstruments instruments() {
+        return registrations.instruments();
     }
 
     @Override
@@ -434,7 +402,7 @@ public final class MemberStore implements CacheStore {
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
         return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore)
                 || (components().replica.level() < Epochs.LEVEL
-                        && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
+                        && InstrumentedStore.super.checkLost(cacheId, rollbacksBefore, remaining));
     }
 
     @Override

@@ -56,11 +56,7 @@ class MemberCloseIT {
 
     static StoreRegistrations registrations() {
         return new StoreRegistrations(
-                CircuitBreaker.disabled(),
-                MemoryBudget.unshared(),
-                new FatalErrors(),
-                CacheDefinition::named,
-                List::of);
+                CircuitBreaker.disabled(), MemoryBudget.unshared(), new FatalErrors(), CacheDefinition::named);
     }
 
     /** The caller shuts down the scheduler, and the closing thread the snapshot writer. */

@@ -10,30 +10,28 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.InstrumentedStore;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
-import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardMetrics;
-import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
-import io.concordcache.raft.store.StoreObserver;
 import io.concordcache.raft.store.Succession;
-import io.concordcache.raft.store.Tracing;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -61,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * A store that sends the calls on partitioned caches to the shards that own their keys, and everything else to the home shard. It opens no
  * connection and starts no thread until it meets a partitioned cache. Thread-safe.
  */
-public final class RoutingStore implements CacheStore, ShardHealth.Source {
+public final class RoutingStore implements InstrumentedStore, ShardHealth.Source {
     /** How often the topology and the slot owners are refreshed. The coordinator waits longer before it fills a new shard. */
     public static final Duration REFRESH_INTERVAL = ShardDirectory.REFRESH_INTERVAL;
 
@@ -531,6 +529,11 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     }
 
     @Override
+    public @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        return home.exportSlots(partitionId, move, after);
+    }
+
+    @Override
     public void copyTo(OutputStream out) throws IOException {
         home.copyTo(out);
     }
@@ -556,38 +559,8 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     }
 
     @Override
-    public Subscription observe(StoreObserver observer) {
-        return home.observe(observer);
-    }
-
-    @Override
-    public RoleClears roleClears() {
-        return home.roleClears();
-    }
-
-    @Override
-    public SqlChangeSources sqlChanges() {
-        return home.sqlChanges();
-    }
-
-    @Override
-    public Subscription countUse(String cache, Supplier<CacheUse> counts) {
-        return home.countUse(cache, counts);
-    }
-
-    @Override
-    public void used(String cache, StoreObserver.Use use, long nanos) {
-        home.used(cache, use, nanos);
-    }
-
-    @Override
-    public void trace(@Nullable Tracing tracing) {
-        home.trace(tracing);
-    }
-
-    @Override
-    public @Nullable Tracing tracing() {
-        return home.tracing();
+    public StoreInstruments instruments() {
+        return StoreInstruments.of(home);
     }
 
     @Override

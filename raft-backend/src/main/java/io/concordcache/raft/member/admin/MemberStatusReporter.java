@@ -154,7 +154,8 @@ public final class MemberStatusReporter {
 
     /** Returns the reads of this process and of this member's clients. */
     public MemberUsage usage() {
-        List<RoleUse> roles = new ArrayList<>(registrations.roles().get());
+        List<RoleUse> roles =
+                new ArrayList<>(registrations.instruments().roleUses().now());
         roles.addAll(clientRoles());
         return new MemberUsage(meters.reads(replica.state()), roles);
     }

@@ -64,7 +64,7 @@ public final class ReadConsistency {
         this.barrier = barrier;
         this.clock = clock;
         this.writes = writes;
-        this.traces = registrations.traces();
+        this.traces = registrations.instruments().traces();
         this.breaker = registrations.breaker();
         this.operationTimeout = settings.operationTimeout();
         this.singleNode = settings.cluster() == null;

@@ -4,17 +4,13 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.member.history.LocalListeners;
-import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.Observers;
-import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +18,9 @@ import org.jspecify.annotations.Nullable;
  * member.
  */
 public record StoreRegistrations(
-        Observers observers,
-        Traces traces,
+        StoreInstruments instruments,
         Subscriptions subscriptions,
         LocalListeners listeners,
-        CacheUses uses,
-        Supplier<List<RoleUse>> roles,
         CircuitBreaker breaker,
         MemoryBudget memory,
         FatalErrors errors,
@@ -37,15 +30,11 @@ public record StoreRegistrations(
             CircuitBreaker breaker,
             MemoryBudget memory,
             FatalErrors errors,
-            Function<String, CacheDefinition> serverDefinitions,
-            Supplier<List<RoleUse>> roles) {
+            Function<String, CacheDefinition> serverDefinitions) {
         this(
-                new Observers(),
-                Traces.found(),
+                new StoreInstruments(Traces.found(), memory),
                 new Subscriptions(),
                 new LocalListeners(),
-                new CacheUses(),
-                roles,
                 breaker,
                 memory,
                 errors,
