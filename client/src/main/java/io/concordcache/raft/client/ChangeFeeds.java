@@ -1,12 +1,16 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.BoundedStalenessCache;
+import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,9 +19,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +116,32 @@ final class ChangeFeeds {
         all.add(feed);
         scheduleCheck();
         feed.open();
+        return feed;
+    }
+
+    /**
+     * Opens a feed, and waits until a member serves it.
+     *
+     * @param checkAvailable runs before and during the wait, and throws to end it
+     */
+    ChangeFeed subscribe(long cacheId, ChangeListener listener, Duration timeout, Runnable checkAvailable) {
+        checkAvailable.run();
+        ChangeFeed feed = open(cacheId, listener, null);
+        try {
+            var unused = CircuitBreaker.poll(feed.opened(), timeout.toNanos(), checkAvailable);
+        } catch (StoreUnavailableException e) {
+            feed.close();
+            throw e;
+        } catch (ExecutionException | TimeoutException e) {
+            feed.close();
+            throw e.getCause() instanceof StoreException failure
+                    ? Answers.rethrown(failure)
+                    : new StoreUnavailableException("not subscribed: " + feed.problem(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            feed.close();
+            throw new StoreUnavailableException("not subscribed: interrupted", e);
+        }
         return feed;
     }
 

@@ -1,0 +1,110 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.link.MemberStreams;
+import io.concordcache.raft.link.RefusedLinkException;
+import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.Request;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a client to its cluster, keeps its list of members current, and stops it. Thread-safe. */
+final class ClientLifecycle {
+    private static final int IDLE_REFRESH_INTERVALS = 4;
+
+    private final ClientComponents components;
+    private final ClientSettings settings;
+    private final ServerPool servers;
+
+    ClientLifecycle(ClientComponents components) {
+        this.components = components;
+        this.settings = components.settings;
+        this.servers = components.servers;
+    }
+
+    /**
+     * Waits until the cluster is available, or starts in an outage if the settings allow that.
+     *
+     * @param shard the name that log lines use; null for the home shard
+     * @throws StartException after stopping the client
+     */
+    void start(@Nullable String shard) {
+        String who = "a client of " + (shard == null ? "" : "shard '" + shard + "' of ") + "cluster '"
+                + settings.clusterName() + "'";
+        try {
+            servers.refresh(settings.operationTimeout());
+            checkServerRelease(components.catalog.caches());
+            scheduleMemberRefresh();
+            components.log.started(
+                    who,
+                    servers.leader(),
+                    "members " + servers.advertised() + ", connected to "
+                            + servers.current().id());
+        } catch (RequestRejectedException e) {
+            stop();
+            throw new StartException("cannot use the servers " + settings.servers() + ": " + e.getMessage(), e);
+        } catch (StoreException e) {
+            if (settings.startWithoutServers()
+                    && !RefusedLinkException.isCauseOf(e)
+                    && !Thread.currentThread().isInterrupted()) {
+                scheduleMemberRefresh();
+                components.log.waiting(who, "for the servers " + settings.servers());
+                components.breaker.open(String.valueOf(e.getMessage()));
+                return;
+            }
+            stop();
+            throw StartException.noServer(
+                    "no server of " + settings.servers() + " serves the cluster '" + settings.clusterName()
+                            + "' within " + settings.operationTimeout().toMillis() + " ms: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Fails at the start instead of at the first stream. Servers that understand this probe also serve streams on links. */
+    private void checkServerRelease(List<CacheInfo> caches) {
+        if (MemberStreams.supportsOlderMembers()) {
+            return;
+        }
+        Member asked = servers.current();
+        if (components
+                .channels
+                .call(asked, Request.CachesProbe.of(caches), settings.operationTimeout())
+                .handle((response, failure) -> ResponseMapper.isNotUnderstood(response))
+                .join()) {
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, MemberStreams.tooOldMessage(asked));
+        }
+    }
+
+    private void scheduleMemberRefresh() {
+        long each = ServerPool.REFRESH_INTERVAL.toMillis();
+        var unused =
+                components.scheduler.scheduleWithFixedDelay(this::refreshMembers, each, each, TimeUnit.MILLISECONDS);
+    }
+
+    /** An idle client refreshes less often, but before its list is {@link ServerPool#STALE}. A lost connection still refreshes it at once. */
+    private void refreshMembers() {
+        long idle = components.counters.idleIntervals.incrementAndGet();
+        if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
+            var unused = servers.refreshAsync(components.usageReporter.nextProbe())
+                    .thenAcceptAsync(components.usageReporter::report, components.scheduler);
+        }
+    }
+
+    void stop() {
+        if (!components.closed.compareAndSet(false, true)) {
+            return;
+        }
+        components.log.stopped();
+        if (!servers.isInOutage()) {
+            components.usageReporter.reportBeforeClosing(servers.current());
+        }
+        components.close();
+    }
+}

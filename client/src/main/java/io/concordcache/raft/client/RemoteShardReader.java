@@ -1,0 +1,60 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the partitions of a client's shard, and the chunks of their moves. Thread-safe. */
+final class RemoteShardReader {
+    private final ServerPool servers;
+    private final RemoteReader reads;
+    private final Duration operationTimeout;
+    private final ShardStateReader shardStates = new ShardStateReader();
+
+    RemoteShardReader(ServerPool servers, RemoteReader reads, Duration operationTimeout) {
+        this.servers = servers;
+        this.reads = reads;
+        this.operationTimeout = operationTimeout;
+    }
+
+    ShardState shardState() {
+        return reads.fromOneLog(ReadLevel.LINEARIZABLE, operationTimeout, this::readShard, this::recordShard)
+                .state();
+    }
+
+    private Response.Shard readShard(Duration timeout, Runnable check) {
+        long generation = servers.logGeneration();
+        long seen = reads.seenIndex();
+        Response.Shard shard =
+                shardStates.read(request -> servers.send(request, timeout, ServerPool.attemptTimeout(timeout), check));
+        if (shard.index() < seen) {
+            servers.log().onRollback(generation);
+        }
+        return shard;
+    }
+
+    private void recordShard(Response.Shard shard) {
+        // A session read must not see this shard before it had the slots that the caller now routes to it.
+        reads.recordIndex(shard.index());
+        reads.clock().observed(shard.state().nowMillis());
+        if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
+            reads.recordLoadStamp(shard.state().stamp());
+        }
+    }
+
+    @Nullable
+    SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        Request export = new Request.Export(partitionId, move, after);
+        if (servers.read(export, ReadLevel.LINEARIZABLE, operationTimeout) instanceof Response.Exported exported) {
+            return exported.chunk();
+        }
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
+    }
+}
