@@ -100,5 +100,10 @@ public final class OutageStore extends ForwardingStore {
         return cut ? lastSeen : (lastSeen = super.lastStamp());
     }
 
+    @Override
+    public long loadStamp() {
+        return cut ? Math.min(lastSeen, super.loadStamp()) : super.loadStamp();
+    }
+
     private volatile long lastSeen;
 }
