@@ -1,10 +1,16 @@
 package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,15 +21,54 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClientHitsTest extends RolesFixture {
     private static final int HOT_KEYS = 20;
     private static final int ROUNDS = 120;
+    private static final int MAX_ENTRIES = 100;
+    private static final int READS_PER_KEY = 4;
 
-    /** The other keys are written in three consecutive rounds, which outweighs a hot key whose reads are not seen. */
+    /** A follower reports after 10 ms instead of 100 once it has 256 reads. */
+    private static final int READS_PER_KEY_ON_MEMBER = 13;
+
     @ParameterizedTest
     @EnumSource(Role.class)
     void hotKeysSurviveAStreamOfOthers(Role role) {
-        open(role, JCacheFixture.types().maxEntries(100));
+        open(role, JCacheFixture.types().maxEntries(MAX_ENTRIES));
+
+        assertThat(lateMisses(role == Role.MEMBER ? READS_PER_KEY_ON_MEMBER : READS_PER_KEY))
+                .isLessThan(HOT_KEYS);
+    }
+
+    @Test
+    void canaryWithoutReportsHotKeysAreEvicted() {
+        open(Role.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
+        HitReports.suppress(storeOf(here));
+
+        assertThat(lateMisses(READS_PER_KEY)).isGreaterThanOrEqualTo(HOT_KEYS);
+    }
+
+    /** The near cache remembers an absent key, so no read misses, and each round waits for a renewal. */
+    @Test
+    @Tag("long")
+    void leaseRenewalsAloneKeepHotKeys() {
+        open(Role.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
+
+        assertThat(lateMisses(READS_PER_KEY, round -> "absent")).isLessThan(HOT_KEYS);
+    }
+
+    private static CacheStore storeOf(ConcordCache<?, ?> cache) {
+        return cache.getCacheManager().unwrap(StoreHolder.class).store();
+    }
+
+    /** Each round ends with a miss, after which a client reports soon. */
+    private int lateMisses(int readsPerKey) {
+        return lateMisses(readsPerKey, round -> "absent" + round);
+    }
+
+    /** The other keys are written in three consecutive rounds, which outweighs a hot key whose reads are not seen. */
+    private int lateMisses(int readsPerKey, IntFunction<String> absentKey) {
+        CacheStore member = storeOf(there);
+        long cacheId = member.cache(there.getName()).id();
         int lateMisses = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            for (int read = 0; read < 4 * HOT_KEYS; read++) {
+            for (int read = 0; read < readsPerKey * HOT_KEYS; read++) {
                 String key = "hot" + read % HOT_KEYS;
                 if (here.get(key) == null) {
                     here.put(key, round);
@@ -34,10 +79,14 @@ class ClientHitsTest extends RolesFixture {
             for (int i = 0; i < 30; i++) {
                 others.put("other" + (10 * round + i), round);
             }
-            assertThat(here.get("absent")).isNull();
+            assertThat(here.get(absentKey.apply(round))).isNull();
+            HitReports.awaitSent(storeOf(here));
             there.putAll(others);
+            await("the evictions")
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> member.size(cacheId) <= MAX_ENTRIES);
         }
-        // One delayed report can cost each hot key a miss. Without reports, there are typically over 200.
-        assertThat(lateMisses).isLessThan(3 * HOT_KEYS);
+        return lateMisses;
     }
 }
