@@ -95,7 +95,13 @@
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>full-size</id>
+      <activation>
+        <property>
+          <name>groups</name>
+          <value>sampled</value>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>

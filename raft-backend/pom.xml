@@ -162,7 +162,13 @@
       </build>
     </profile>
     <profile>
-      <id>full</id>
+      <id>full-size</id>
+      <activation>
+        <property>
+          <name>groups</name>
+          <value>sampled</value>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
