@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Authentication, authorization and auditing on the admin port. */
 @Timeout(180)
+@Tag("slow")
 class AccessControlIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -206,7 +207,6 @@ class AccessControlIT {
     }
 
     @Test
-    @Tag("slow")
     void reloadsTheAccessFileUnlessItIsInvalid() throws Exception {
         Path file = directory.resolve("changing");
         Files.writeString(file, AdminPortFixture.grant("reader", "read orders"));

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ class AdminIT {
     }
 
     @Test
+    @Tag("slow")
     void rejectsInapplicableMembershipChanges() throws Exception {
         assertProblem(port.call("DELETE", "/v1/members/nobody", null), 404, "not-found");
         assertProblem(port.call("DELETE", "/v1/members/m1", null), 409, "no-cluster");

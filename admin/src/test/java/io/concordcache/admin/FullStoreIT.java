@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The data routes while the store has reached its budget. */
 @Timeout(120)
+@Tag("slow")
 class FullStoreIT {
     private static final String ORDERS = "/v1/caches/orders";
 
@@ -21,7 +22,6 @@ class FullStoreIT {
     }
 
     @Test
-    @Tag("slow")
     void onAMemberOfThree() throws Exception {
         check(SmallStores.Role.MEMBER);
     }

@@ -3,11 +3,13 @@ package io.concordcache.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A fatal error fails the probes, so that an orchestrator restarts the server. */
 @Timeout(120)
+@Tag("slow")
 class LivenessIT {
     @Test
     void aServerWhoseThreadDiedIsNeitherLiveNorReady() throws Exception {

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members, each with an admin port; a change through one is visible on all. */
 @Timeout(240)
+@Tag("slow")
 class MembersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.snakeyaml.engine.v2.api.Load;
@@ -36,6 +37,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Checks that the metrics named by the dashboard, the alert rules and the manual are exported. */
 @Timeout(180)
+@Tag("slow")
 class MonitoringIT {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Pattern METRIC = Pattern.compile("\\b(?:concord|jvm|process)_[a-z_]+\\b");

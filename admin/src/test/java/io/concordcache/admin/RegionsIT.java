@@ -16,12 +16,14 @@ import io.concordcache.raft.store.RegionUse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status and the metrics show the use of Hibernate regions. */
 @Timeout(120)
+@Tag("slow")
 class RegionsIT {
     private static final String REGION = "hibernate:Item";
     private static final CacheUse USE = new CacheUse(new RegionUse(1, 2, 3, 4, 500_000_000));

@@ -28,12 +28,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The usage route and the meters count each read of members and clients once. */
 @Timeout(120)
+@Tag("slow")
 class UsageIT {
     private static final String REGION = "hibernate:Item";
     private static final Bytes PRESENT = EntryText.key(EntryText.KeyType.STRING, "present");

@@ -30,10 +30,12 @@ import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.stat.Statistics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The second-level cache by persistence.xml, as its page shows it, and beside JCache on one store. */
+@Tag("slow")
 class PersistenceTest {
     private static final Path PAGE = Path.of("").toAbsolutePath().getParent().resolve("docs/hibernate.md");
     private static final Pattern XML = Pattern.compile("```xml\\n(<shared-cache-mode>.*?)```", Pattern.DOTALL);

@@ -19,9 +19,11 @@ import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests sessions that share another session's connection and transaction, and are not notified before the commit. */
+@Tag("slow")
 class ChildSessionTest {
     private final Databases database = new Databases();
     private final LocalStore store = Stores.local(System::currentTimeMillis);

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a transaction sends its lock and its unlock, and which of them it waits for. */
 @WithoutReadTimeout
+@Tag("slow")
 class CommitWaitsTest {
     private static final String SQL = "sql";
     private static final String LOCK = "await SoftLock";
@@ -234,7 +235,6 @@ class CommitWaitsTest {
     }
 
     @Test
-    @Tag("slow")
     void membersAndClientsDoTheSameButASingleNodeWaits() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(3);
                 CacheStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));

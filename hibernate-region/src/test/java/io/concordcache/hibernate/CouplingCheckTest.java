@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts the cache on copies of Hibernate in which one name has changed. */
 @Tag("slow")
-@Tag("one-version")
 class CouplingCheckTest {
     /** Loads Hibernate and this module again. */
     private static final class ChangedHibernate extends ClassLoader {

@@ -26,12 +26,14 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.type.StandardBasicTypes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests values that need special encodings: temporal columns of native queries, and large collections. */
 @SuppressWarnings({"deprecation", "JavaUtilDate"}) // the legacy temporal types are under test
+@Tag("each-version")
 class EncodingsTest {
     @Entity(name = "Meeting")
     static class Meeting {

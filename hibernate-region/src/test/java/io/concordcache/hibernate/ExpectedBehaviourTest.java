@@ -37,6 +37,7 @@ import org.hibernate.query.NativeQuery;
 import org.hibernate.type.StandardBasicTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests behaviour that users of other caches and Hibernate's own tests expect, on a member, where writes are
  * asynchronous.
  */
+@Tag("slow")
 class ExpectedBehaviourTest {
     private static final int MANY = 100;
 

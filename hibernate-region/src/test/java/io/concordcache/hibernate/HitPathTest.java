@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hit gives the answer of the database, also where Hibernate's hit path alone does not. */
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class HitPathTest {
     private static SessionFactory open(Class<?>... types) {
         return new Databases()

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Some versions of Hibernate give the joined target of an {@code @Any} the {@code @Any} of its owner. */
-@Tag("preview")
+@Tag("each-version")
 class JoinedAnyTest {
     @Entity(name = "Link")
     @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

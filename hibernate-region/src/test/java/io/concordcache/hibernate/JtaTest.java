@@ -19,9 +19,12 @@ import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests two-phase JTA transactions alongside an application with resource-local transactions. */
+@Tag("each-version")
+@Tag("slow")
 class JtaTest {
     private final Databases database = new Databases();
     private final LocalStore store = Stores.local(System::currentTimeMillis);

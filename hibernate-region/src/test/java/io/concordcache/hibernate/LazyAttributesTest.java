@@ -9,10 +9,12 @@ import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bytecode-enhanced entities with lazily loaded attributes. */
+@Tag("each-version")
 class LazyAttributesTest {
     private static SessionFactory open(LocalStore store, ClassLoader loader, Class<?> type, boolean structured) {
         return new MetadataSources(new StandardServiceRegistryBuilder(new BootstrapServiceRegistryBuilder()

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A query fills the cache with what a load by id would return, and with nothing else. */
-@Tag("preview")
+@Tag("each-version")
 class LoadOriginTest {
 
     @Entity(name = "Post")

@@ -29,6 +29,7 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * are never misread. Commits 740286a3 and ca1264cb wrote the golden files with Hibernate 7.4, by calling {@link #open} and {@link #read}.
  * Neither the files nor the mapping may be edited.
  */
+@Tag("each-version")
 class OlderRegionsTest {
     @Entity(name = "Book")
     @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = "books")

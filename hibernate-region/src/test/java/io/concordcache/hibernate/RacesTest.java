@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * arrives after a writer has committed and cached the new state. The stock classes on a linearizable map are the
  * negative control: they must lose every race, or the test proves nothing.
  */
+@Tag("slow")
 class RacesTest {
     private DelayedPutFixture nodes;
 

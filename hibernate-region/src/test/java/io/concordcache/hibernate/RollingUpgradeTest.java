@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests two application versions side by side that map a class of the same name differently. */
+@Tag("slow")
 class RollingUpgradeTest {
     private static final String BEFORE = "String name;";
     /** Adds an attribute that sorts before the existing one, and a collection with its own table. */
@@ -299,7 +300,6 @@ class RollingUpgradeTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changedMappings")
-    @Tag("slow")
     void eachVersionAnswersAsWithoutACache(String change, String before, String after, String namespace)
             throws Exception {
         Application old = startFrom(before, Map.of());
@@ -350,7 +350,6 @@ class RollingUpgradeTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changedKeys")
-    @Tag("slow")
     void versionsWithDifferentKeysRunInInvalidateOnlyMode(String change, String after, Map<String, String> settings)
             throws Exception {
         Map<String, String> duringDeployment = new HashMap<>(settings);

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cache follows schemas and session factories that come and go. */
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class SchemaLifecycleTest {
 
     @Entity(name = "Part")

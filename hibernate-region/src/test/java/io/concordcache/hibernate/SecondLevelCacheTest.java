@@ -21,9 +21,11 @@ import org.hibernate.stat.CacheRegionStatistics;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests two applications that share a database and a store. */
+@Tag("slow")
 class SecondLevelCacheTest {
     private final Databases database = new Databases();
     private final LocalStore store = Stores.local(System::currentTimeMillis);

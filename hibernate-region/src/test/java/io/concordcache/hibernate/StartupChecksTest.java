@@ -25,11 +25,13 @@ import org.hibernate.cache.internal.RegionFactoryInitiator;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cache is active and complete, or startup says so. */
+@Tag("each-version")
 class StartupChecksTest {
     private final LocalStore store = Stores.local(System::currentTimeMillis);
 

@@ -24,11 +24,13 @@ import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 import org.hibernate.cache.CacheException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an application that is temporarily partitioned from the store, alongside one that stays connected. */
+@Tag("slow")
 class UnavailableTest {
     private final Databases database = new Databases();
     private final LocalStore store = Stores.local(System::currentTimeMillis);

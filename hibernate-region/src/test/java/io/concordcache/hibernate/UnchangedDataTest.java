@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.hibernate.LockMode;
 import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that changes no cached data succeeds in an outage, and causes no puts or misses. */
 @WithoutReadTimeout
+@Tag("slow")
 class UnchangedDataTest {
     private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
     private final Databases database = new Databases();

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Regressions that the differential test finds only with rare seeds, or not at all. */
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class UnreportedWritesTest {
     @Entity(name = "Team")
     static class Team {

@@ -18,11 +18,13 @@ import javax.cache.Cache;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.TouchedExpiryPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class AccessExpiryTest extends RolesFixture {
     private static final javax.cache.expiry.Duration TTL = javax.cache.expiry.Duration.THIRTY_MINUTES;
     private static final Duration FAR = Duration.ofMinutes(10);

@@ -36,12 +36,14 @@ import javax.cache.expiry.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications that connect as clients with restricted roles. */
 @Timeout(120)
+@Tag("slow")
 class AccessTest {
     private static final TestCa AUTHORITY = new TestCa("authority");
 

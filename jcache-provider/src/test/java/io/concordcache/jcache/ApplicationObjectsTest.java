@@ -37,6 +37,7 @@ import org.springframework.cache.interceptor.SimpleKey;
 
 /** Application objects as keys and values, on a single node, a member of three and a client. */
 @Timeout(60)
+@Tag("slow")
 class ApplicationObjectsTest {
     private static final String JSON = "&caches.json-*.marshaller=json";
     private static final AtomicInteger COUNTER = new AtomicInteger();
@@ -293,7 +294,6 @@ class ApplicationObjectsTest {
     }
 
     @Test
-    @Tag("slow")
     void nothingIsServedInAnOutageAndEverythingAfterARestart(@TempDir Path directory) throws IOException {
         String address = RolesFixture.freeAddresses().get(0);
         URI server = URI.create("concord:local?durability=disk&members=" + address + "&directory=" + directory);

@@ -23,11 +23,13 @@ import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Asynchronous calls of a client whose server does not respond. */
 @Timeout(60)
+@Tag("slow")
 class AsyncOutageTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
     private static PausingProxy proxy;

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** More dependent stages block than there are threads for them. */
+@Tag("slow")
 class BlockingStagesTest extends RolesFixture {
     private final AtomicInteger begun = new AtomicInteger();
     private final CompletableFuture<Boolean> release = new CompletableFuture<>();

@@ -44,6 +44,7 @@ import javax.cache.integration.CompletionListenerFuture;
 import javax.cache.processor.EntryProcessorException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -446,6 +447,7 @@ class CacheBehaviourTest extends JCacheFixture {
 
     @Test
     @DisplayName("a bulk write of 100,000 entries is atomic")
+    @Tag("slow")
     void aHundredThousandEntriesAtOnceAreOneChange() {
         Cache<String, Integer> cache = create(types().unbounded());
         Map<String, Integer> many = new HashMap<>();
@@ -473,6 +475,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
+    @Tag("slow")
     void aLockedKeyDelaysAWriterUntilItsTimeoutAndNotLonger() {
         CacheManager impatient = manager("concord:local?cluster.name=impatient&operation-timeout=2s");
         Cache<String, Integer> cache = impatient.createCache(name, types().build());

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications in one JVM, each with its own class loader. */
 @Timeout(120)
+@Tag("slow")
 class ClassLoadersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SHARED = "concord:local?cluster.name=shared-by-applications";

@@ -20,11 +20,13 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(90)
+@Tag("slow")
 class FeatureLevelTest {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a client sees caches that others destroy, or that a non-persistent server loses. */
+@Tag("slow")
 class GoneCachesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -107,7 +108,6 @@ class GoneCachesTest {
     }
 
     @Test
-    @Tag("slow")
     void clientSessionsSurviveAnEmptyServerRestart() {
         CacheManager client = client("?caches.default.read-level=session");
         Cache<String, Integer> cache = create(client, "session");

@@ -13,9 +13,11 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The caches that a manager knows without having created them. */
+@Tag("slow")
 class ListedCachesTest {
     private static final String DISCOVER_ALL = "caches.default.discoverable=true";
 

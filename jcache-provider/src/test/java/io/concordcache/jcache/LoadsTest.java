@@ -27,12 +27,14 @@ import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An expensive value is computed once, however many callers request it concurrently. */
 @Timeout(60)
+@Tag("slow")
 class LoadsTest extends JCacheFixture {
     private static final int THREADS = 8;
     /** Longer than a plain write waits for a per-key lock. */

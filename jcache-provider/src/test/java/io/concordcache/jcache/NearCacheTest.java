@@ -24,11 +24,13 @@ import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.expiry.AccessedExpiryPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A near cache saves decoding, and is observable only through latency. */
 @Timeout(60)
+@Tag("slow")
 class NearCacheTest extends JCacheFixture {
     private static final int KEYS = 3;
 

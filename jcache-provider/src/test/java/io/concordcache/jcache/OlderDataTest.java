@@ -26,6 +26,7 @@ import java.util.Optional;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ import org.springframework.data.domain.Sort;
  * <p>{@code older/ca1264cb.zip} was written by release 0.5.0 at feature level 4, and adds the cache {@code inherited} and the
  * region {@code rows}. Never regenerate it.
  */
+@Tag("slow")
 class OlderDataTest {
     private static final String RELEASE_0_2_0 = "09af6111";
     private static final String RELEASE_0_3_0 = "e16e0ba6";

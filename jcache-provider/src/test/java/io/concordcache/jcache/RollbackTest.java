@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client whose server restarts on the same directory, an older one or an empty one. */
+@Tag("slow")
 class RollbackTest {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
@@ -131,7 +132,6 @@ class RollbackTest {
     }
 
     @Test
-    @Tag("slow")
     void keptAndLostCachesReportOneGapEachAlthoughTimestampsRepeat() throws IOException {
         long anHourAhead = Stamp.next(Stamp.ZERO, System.currentTimeMillis() + 3_600_000);
         storeOf(server).execute(new Command.Sharding(new ShardCommand.Activate(1, Partition.idOf(1), 1, anHourAhead)));
@@ -209,7 +209,6 @@ class RollbackTest {
     }
 
     @Test
-    @Tag("slow")
     void aCacheThatSurvivedARollbackToBeforeTheEpochsStaysDestroyed() throws IOException {
         server.close();
         serverOptions = "&feature-level=3";

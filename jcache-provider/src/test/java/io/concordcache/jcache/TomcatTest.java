@@ -24,12 +24,14 @@ import org.apache.catalina.Context;
 import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications in a Tomcat that provides the library to all of them. */
 @Timeout(180)
+@Tag("slow")
 class TomcatTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String STATISTICS =

@@ -1,8 +1,10 @@
 package io.concordcache.jcache;
 
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 
 /** Repeats the inherited tests without a near cache. */
+@Tag("slow")
 class WithoutNearCacheTest extends CacheBehaviourTest {
     @Override
     URI uri() {

@@ -18,11 +18,13 @@ import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A writer runs once for each change, and the cache never contradicts it. */
+@Tag("slow")
 class WriteThroughTest extends RolesFixture {
     private void openWithWriter(Role role) {
         open(role, readThrough().writeThrough(new SingletonFactory<>(database)));

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members, each with its own provider. */
 @Timeout(120)
+@Tag("slow")
 class ThreeInstancesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -118,7 +119,6 @@ class ThreeInstancesTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberServesTheNewestValuesInAnOutage() throws IOException {
         start("2s");
         Client client = client(managers.get(0));

@@ -24,12 +24,14 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands with a token that grants a role, and without one. */
 @Timeout(120)
+@Tag("slow")
 class AccessCommandsTest {
     private static final String TOKEN = "0123456789-0123456789";
 

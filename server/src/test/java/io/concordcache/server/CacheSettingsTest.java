@@ -31,12 +31,14 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The precedence of server settings, application settings, code and commands for a cache's bounds and TTL. */
 @Timeout(60)
+@Tag("slow")
 class CacheSettingsTest {
     private static String address;
     private static ServerSettings settings;

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destructive commands say what they would lose, and the cluster refuses them while there is a better way. */
 @Timeout(120)
+@Tag("slow")
 class DryRunTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

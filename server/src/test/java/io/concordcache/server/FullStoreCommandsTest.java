@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data commands against servers that reach their budget. */
 @Timeout(120)
+@Tag("slow")
 class FullStoreCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -60,7 +61,6 @@ class FullStoreCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void againstThreeServers() throws IOException {
         check(SmallStores.Role.MEMBER);
     }

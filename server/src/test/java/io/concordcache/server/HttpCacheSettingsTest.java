@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cache that is created over HTTP takes the server's settings, and its description says where each value came from. */
 @Timeout(60)
+@Tag("slow")
 class HttpCacheSettingsTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 

@@ -20,10 +20,12 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the server accepts the commands, files and URIs that the manual shows. */
+@Tag("slow")
 class ManualTest {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern COMMAND =

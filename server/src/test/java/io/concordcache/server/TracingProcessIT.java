@@ -24,12 +24,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with the SDK of OpenTelemetry on its class path, which writes spans to its log. */
 @Timeout(180)
+@Tag("slow")
 class TracingProcessIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

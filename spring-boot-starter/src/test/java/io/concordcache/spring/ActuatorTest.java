@@ -11,6 +11,7 @@ import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Health and metrics appear with Actuator, and the starter works without it. */
 @Timeout(120)
+@Tag("each-version")
 class ActuatorTest {
     private final ApplicationContextRunner application = Boot.with(
                     "MetricsAutoConfiguration",

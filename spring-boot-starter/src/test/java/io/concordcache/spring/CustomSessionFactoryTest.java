@@ -10,6 +10,7 @@ import java.util.Properties;
 import java.util.UUID;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -20,6 +21,8 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** Session factories that the application builds itself, without Spring Boot's customizers. */
 @Timeout(120)
+@Tag("each-version")
+@Tag("slow")
 class CustomSessionFactoryTest {
     private final ApplicationContextRunner enabled = Boot.with().withPropertyValues("concord.hibernate.enabled=true");
 

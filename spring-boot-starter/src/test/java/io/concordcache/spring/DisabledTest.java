@@ -27,6 +27,7 @@ import org.springframework.context.annotation.Configuration;
 /** {@code concord.enabled=false} where Concord has the only JCache provider and the only region factory. */
 @Tag("slow")
 @Timeout(120)
+@Tag("each-version")
 class DisabledTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration

@@ -20,7 +20,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Two applications in separate JVMs, on one database, share the second-level cache as clients of one server. */
 @Tag("slow")
-@Tag("one-version")
 class HibernateProcessesTest {
     private Process database;
     private String url;

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.UUID;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
 import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.OverridingClassLoader;
 
 /** Starts the second-level cache beside copies of Spring in which one name has changed. */
+@Tag("each-version")
 class HibernateSpringCouplingTest {
     private static final ClassLoader LOADER = HibernateSpringCouplingTest.class.getClassLoader();
 

@@ -59,6 +59,8 @@ import org.springframework.core.io.ClassPathResource;
 
 /** The second-level cache by one property. */
 @Timeout(120)
+@Tag("each-version")
+@Tag("slow")
 class HibernateTest {
     /** Cached. */
     @Entity
@@ -156,7 +158,6 @@ class HibernateTest {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"true, 'hits=1, misses={absent='", "false, '{factories={}}'"})
     void actuatorReportsTheFactoriesThatUseConcord(boolean isEnabled, String expected) {
@@ -215,7 +216,6 @@ class HibernateTest {
         checkUnloadedAssociation(application.withPropertyValues("concord.serialization.single-node=reject"));
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void anEntityWithAnUnloadedAssociationIsCachedInACluster(Role role) throws IOException {

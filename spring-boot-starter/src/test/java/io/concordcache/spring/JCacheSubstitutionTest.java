@@ -57,6 +57,7 @@ import org.springframework.util.ClassUtils;
 /** Applications that have the starter, and still configure {@code hibernate-jcache}. */
 @Tag("slow")
 @Timeout(120)
+@Tag("each-version")
 class JCacheSubstitutionTest {
     private static final String JPA = "spring.jpa.properties.";
     private static final String FACTORY = "hibernate.cache.region.factory_class";

@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.description.annotation.AnnotationDescription;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,8 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Starts the contexts of tests with {@code @DataJpaTest}. */
 @Timeout(120)
+@Tag("each-version")
+@Tag("slow")
 class JpaSliceTest {
     private static final String ENABLED = "concord.hibernate.enabled=true";
 

@@ -32,7 +32,6 @@ import org.springframework.util.ClassUtils;
 
 /** Runs an application in a class loader without the starter's optional libraries, so that any link to them fails. */
 @Tag("slow")
-@Tag("one-version")
 @Timeout(120)
 class ReducedClassPathTest {
     private static final String REQUIRED =

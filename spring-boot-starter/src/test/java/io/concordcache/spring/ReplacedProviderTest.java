@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import net.bytebuddy.ByteBuddy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 
 /** The starter is added to an application that has configured another of Spring Boot's cache providers. */
 @Timeout(120)
+@Tag("each-version")
 class ReplacedProviderTest {
     private static final String SPEC = "spring.cache.caffeine.spec=";
     private static final String REDIS_TTL = "spring.cache.redis.time-to-live=600000";

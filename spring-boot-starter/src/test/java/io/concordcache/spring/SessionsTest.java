@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,8 @@ import org.springframework.util.ClassUtils;
 
 /** Sessions of a servlet application appear with Spring Session, by Spring Boot's own properties. */
 @Timeout(120)
+@Tag("each-version")
+@Tag("slow")
 class SessionsTest {
     private static final ClassLoader LOADER = SessionsTest.class.getClassLoader();
 

@@ -41,6 +41,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /** Spring's columns of the {@link SettingsMatrix}: each setting, in each spelling, has an effect or is named by a message. */
+@Tag("slow")
 class SpringSettingsMatrixTest {
     private static final Pattern DASH = Pattern.compile("-(.)");
 
@@ -62,7 +63,6 @@ class SpringSettingsMatrixTest {
     }
 
     @TestFactory
-    @Tag("slow")
     Stream<DynamicTest> noCellIsSilent() throws IOException {
         List<Cell> cells = new SettingsMatrix(directory).applicationCells();
         return Stream.of(

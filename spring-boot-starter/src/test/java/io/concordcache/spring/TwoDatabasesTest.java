@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
 /** One application uses two databases that have different customers with the same id. */
 @Timeout(120)
+@Tag("slow")
 class TwoDatabasesTest {
     private static final String EAST = "east";
     private static final String WEST = "west";

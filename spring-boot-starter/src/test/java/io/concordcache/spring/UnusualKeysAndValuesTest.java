@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An annotated method returns what it would without a cache. It is cached where that is safe, and warns once otherwise. */
 @Timeout(60)
+@Tag("slow")
 class UnusualKeysAndValuesTest {
     /** Has no equals. */
     static final class Query implements Serializable {

@@ -27,6 +27,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Traces across three members and a client, each with its own OpenTelemetry instance, as separate processes would have.
  */
 @Timeout(600)
+@Tag("slow")
 class ClusterTracingIT {
     @TempDir
     static Path directory;

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WorkloadRunnerTest {
@@ -53,6 +54,7 @@ class WorkloadRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void writtenKeysAreNotRead() throws Exception {
         WorkloadResult done = run(OperationType.PUT_UNREAD, 1);
         assertThat(done.operations()).isEqualTo(seen.puts.size());

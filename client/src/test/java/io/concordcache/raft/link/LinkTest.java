@@ -296,6 +296,7 @@ class LinkTest {
 
     /** Compressed frames are accepted even without negotiation, but their announced size is not trusted. */
     @Test
+    @Tag("slow")
     void compressedFramesAreBounded() throws Exception {
         ByteBuffer packed = new LinkCompression(Compression.ZSTD).compress(Compression.ZSTD, text(50));
         byte[] good = Arrays.copyOf(packed.array(), packed.remaining());
@@ -354,6 +355,7 @@ class LinkTest {
     }
 
     @Test
+    @Tag("slow")
     void anInvalidFrameClosesTheLink() throws Exception {
         for (byte[] junk : List.of(
                 new byte[] {-1, -1, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0},

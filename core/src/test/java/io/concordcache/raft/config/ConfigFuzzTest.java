@@ -17,6 +17,7 @@ import net.jqwik.api.Tag;
 
 /** Any file, URI or property yields either a configuration or a one-line error. */
 @Tag("sampled")
+@Tag("slow")
 class ConfigFuzzTest {
     private static final String[] YAML = {
         ": ",

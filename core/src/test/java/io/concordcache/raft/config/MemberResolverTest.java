@@ -20,11 +20,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Member discovery through a DNS name, as on Kubernetes. */
 @Timeout(60)
+@Tag("slow")
 class MemberResolverTest {
     private static final HostPort ALL = HostPort.parse("concord:7800");
     private static final String DOMAIN = "concord.shop.svc.cluster.local";

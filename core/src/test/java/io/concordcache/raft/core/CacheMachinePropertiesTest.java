@@ -19,9 +19,11 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 
 /** Properties of the state machine that hold for every log. */
+@Tag("slow")
 class CacheMachinePropertiesTest {
     @Provide
     Arbitrary<List<LogEntry>> logs() {

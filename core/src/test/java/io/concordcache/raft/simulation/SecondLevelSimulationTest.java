@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No interleaving leaves a stale value in the cache, and removing any one safeguard breaks this. */
+@Tag("slow")
 class SecondLevelSimulationTest {
     private static final int STEPS = 500;
     /** {@code -Dconcord.simulation.seeds=200000} for more. */

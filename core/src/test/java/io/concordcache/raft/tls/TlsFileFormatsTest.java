@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys, certificates and stores in the forms in which cert-manager, OpenSSL, keytool and Windows write them. */
 @Timeout(120)
+@Tag("slow")
 class TlsFileFormatsTest {
     private static final String PASSWORD = "pässword";
     private static final byte[] P_256 = {6, 8, 42, -122, 72, -50, 61, 3, 1, 7};

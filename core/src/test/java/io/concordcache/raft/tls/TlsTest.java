@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void reloadsValidFilesAndIgnoresInvalidOnes() throws Exception {
         try (Tls tls = Tls.open(authority.write(directory, authority.issue("a", "a.example")))) {
             SSLContext first = tls.context();

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -320,6 +321,7 @@ class RpcCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void anyBytesAreReadOrRefused() {
         Random random = new Random(1);
         for (int i = 0; i < 200_000; i++) {

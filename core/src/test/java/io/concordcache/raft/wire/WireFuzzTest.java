@@ -23,6 +23,7 @@ import net.jqwik.api.Tag;
 
 /** Arbitrary bytes from the network or disk are decoded or rejected safely. */
 @Tag("sampled")
+@Tag("slow")
 class WireFuzzTest {
     private static final int SAMPLES = 400;
     /** Fixes the generated samples, so that an input's number reproduces a failure. */

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The generated and the advised statements beside open writers and a changing schema. */
 @Tag("system")
-@Tag("one-version")
 class BusyDatabaseTest extends ChangeFixture {
     private static final String RENAME = "update Product set name = 'mate' where id = 1";
     private static final String IMPATIENT = "set lock_timeout = '900ms';";

@@ -22,7 +22,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** A transaction, and the next one on its node, see its plain SQL before any poll. */
 @Tag("system")
-@Tag("one-version")
 class OwnSqlTest extends ChangeFixture {
     private static final String RENAME = "update Product set name = 'mate' where id = 1";
     private static final String MOVE = "update Product set name = 'mate', code = 'z', category_id = 2 where id = 1";

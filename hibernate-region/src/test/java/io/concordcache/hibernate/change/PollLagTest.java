@@ -29,7 +29,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Polls keep up, or the log says why they do not. */
 @Tag("system")
-@Tag("one-version")
 class PollLagTest extends ChangeFixture {
     private static final String DATA_SOURCE = "hibernate.connection.datasource";
     private static final String RENAME = "update Product set name = 'mate' where id = 1";

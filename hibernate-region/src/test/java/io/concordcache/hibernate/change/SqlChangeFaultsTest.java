@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broken triggers, backlogs and nodes that are behind. */
 @Tag("system")
-@Tag("one-version")
 class SqlChangeFaultsTest extends ChangeFixture {
     /** While there is a fault, each wait for visibility takes this long. */
     private static final Map<String, String> SHORT_BOUND = Map.of(BOUND, "500ms");

@@ -151,7 +151,6 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
-    @Tag("one-version")
     void aTransactionThatCommitsLateIsNotSkipped() throws SQLException {
         startShop(Map.of());
         try (Connection slow = DriverManager.getConnection(url)) {
@@ -206,7 +205,6 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
-    @Tag("one-version")
     void applicationsWithOtherStoresAndMappingsAllSeeAChange() {
         startShop(Map.of(BOUND, "1s"));
         Read ofSingleNode = product(1)
@@ -249,7 +247,6 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
-    @Tag("one-version")
     void viewsAndPartitionsFollowTheirRows() {
         sql("""
             create table Product (id bigint, name text) partition by list (id);
@@ -379,7 +376,6 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
-    @Tag("one-version")
     void pollsDoNotAbortSerializableTransactions() {
         startShop(Map.of("hibernate.connection.isolation", "SERIALIZABLE"));
         app.inTransaction(session -> {

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestClassOrder;
 
 /** Runs all contract tests on a client, with and without the query cache. */
-@Tag("slow")
 @TestClassOrder(ClassOrderer.ClassName.class) // after a stateless session, removing a reference loads the entity
+@Tag("each-version")
 class ClientContractTest {
     @Nested
     class Access extends AccessContractTest {}

@@ -14,6 +14,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @ArgumentsSource(Contract.Providers.class)
 @ExtendWith(Contract.Closing.class)
 @WithoutReadTimeout
+@Tag("each-version")
 abstract class Contract {
     /** Supplies the client providers within {@link ClientContractTest}, and the others elsewhere. */
     static final class Providers implements ArgumentsProvider {

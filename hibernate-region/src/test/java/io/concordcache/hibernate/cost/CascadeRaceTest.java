@@ -121,7 +121,7 @@ class CascadeRaceTest extends FamilyFixture {
     }
 
     @Test
-    @Tag("preview")
+    @Tag("each-version")
     void aDeleteReachesRowsThatABatchOfTheSameFlushMoves() {
         settings.put("hibernate.jdbc.batch_size", "20");
         openWithChildren(Parent.class, Child.class, Grandchild.class);

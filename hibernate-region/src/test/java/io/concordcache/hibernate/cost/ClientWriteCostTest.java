@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
-@Tag("one-version")
 @Tag("sampled")
 @WithoutReadTimeout
 class ClientWriteCostTest extends WriteCostContract {

@@ -29,7 +29,6 @@ class KeySelectPrivilegesTest {
 
     @Test
     @Tag("system")
-    @Tag("one-version")
     void onPostgresql() throws IOException {
         PostgresqlServer server = SharedServers.takePostgresql();
         updateWithEachPrivilege(server.adminUrl(server.createDatabase()), url -> url + "&options=-c%20role=clerk");

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 
 /** Invalidation by key with PostgreSQL's row locks and strict types. */
 @Tag("system")
-@Tag("one-version")
 class PostgresqlWriteTest extends FamilyFixture {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

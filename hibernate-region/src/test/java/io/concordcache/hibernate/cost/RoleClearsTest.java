@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.hibernate.Session;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What still clears a role is named, counted, and spares the region's other roles. What a flush has not changed is cached. */
+@Tag("slow")
 class RoleClearsTest {
     private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
 

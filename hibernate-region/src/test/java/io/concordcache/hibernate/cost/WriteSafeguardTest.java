@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs each {@link Write} where the store helps less, and as a canary without its safeguard. */
 @Tag("slow")
-@Tag("one-version")
 class WriteSafeguardTest {
     private static final int OWNERS = 2 * Write.values().length;
 
@@ -57,7 +56,7 @@ class WriteSafeguardTest {
     }
 
     @Test
-    @Tag("preview")
+    @Tag("each-version")
     void noPageIsStaleWithStructuredEntries() {
         assertThat(staleAfter(
                         Stores.local(System::currentTimeMillis),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A statement writes other values than its entity holds when Hibernate 8 plans the flush. */
-@Tag("preview")
+@Tag("each-version")
 class WrittenStateTest extends FamilyFixture {
     @Entity(name = "Parent")
     static class OwningParent extends Counting {

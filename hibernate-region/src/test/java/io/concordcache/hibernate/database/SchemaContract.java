@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the cache must learn from each database. The application's role can only select, insert, update and delete. */
 @Tag("system")
-@Tag("one-version")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SchemaContract {
     static final String NOTE =

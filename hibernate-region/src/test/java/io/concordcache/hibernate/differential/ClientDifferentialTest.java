@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs without the query cache, as Hibernate does by default. */
 @Tag("slow")
-@Tag("one-version")
 @Tag("sampled")
 class ClientDifferentialTest extends DifferentialContract {
     @Override

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Makes the cache forget one thing about the mapping at a time. The comparison must notice, and shrink its finding. */
 @Tag("slow")
-@Tag("one-version")
 class DifferentialCanaryTest {
     enum Canary {
         OTHER_ENTITY_ON_THE_TABLE(Model.SHARED_TABLE, 0),

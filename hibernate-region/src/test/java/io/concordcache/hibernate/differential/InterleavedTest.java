@@ -40,7 +40,6 @@ class InterleavedTest {
     }
 
     @Test
-    @Tag("one-version")
     void onClients() throws Exception {
         EarlyLocks early = new EarlyLocks();
         try (Deployment deployment = new Deployment(Layout.CLIENTS, early::countOn).withAsyncUnlocks()) {
@@ -54,7 +53,6 @@ class InterleavedTest {
     @ParameterizedTest
     @Tag("canary")
     @EnumSource
-    @Tag("one-version")
     void aWeakenedLockIsDetected(LockCanary canary) throws Exception {
         InterleavedModel model = InterleavedModel.UNVERSIONED;
         try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);

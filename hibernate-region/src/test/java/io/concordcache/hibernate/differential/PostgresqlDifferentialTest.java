@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One node is a member, and the other its client. Some writes bypass both. */
 @Tag("system")
-@Tag("one-version")
 @Tag("sampled")
 class PostgresqlDifferentialTest extends DifferentialContract {
 

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("each-version")
 class SingleNodeDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the SQL statements of each {@link Workload} and {@link Model}, so that no change loses cache hits unnoticed. */
 @Tag("slow")
-@Tag("one-version")
 class StatementCountTest {
     private static final String REWRITE = "differential.rewrite";
     private static final Path TABLE = Path.of("src", "test", "resources", "differential", "statement-counts.txt");

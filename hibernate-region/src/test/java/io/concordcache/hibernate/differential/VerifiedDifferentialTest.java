@@ -84,7 +84,6 @@ class VerifiedDifferentialTest {
     @EnumSource
     @Tag("canary")
     @Tag("long")
-    @Tag("one-version")
     void aWeakenedLockIsReported(LockCanary canary) throws Exception {
         InterleavedModel model = InterleavedModel.UNVERSIONED;
         try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);

@@ -54,9 +54,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A find with an entity graph or a fetch profile loads from the cache what it would load from the database. */
-@Tag("preview")
+@Tag("each-version")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @WithoutReadTimeout
+@Tag("slow")
 class EntityGraphTest {
     private static final int OWNERS = 200;
     private static final String FETCH = "jakarta.persistence.fetchgraph";
@@ -353,7 +354,6 @@ class EntityGraphTest {
     }
 
     @Test
-    @Tag("slow")
     void warmOwnersCostNoStatementOnAClient() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(1);
                 ClientStore store = ClientStore.connect(ClientSettings.of("concord", cluster.members()));

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A commit without an answer keeps its lock, and one that the database has refused releases it. */
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class FailedCommitTest extends BankFixture {
     enum Writer {
         SESSION(factory -> factory.inTransaction(FailedCommitTest::update)),

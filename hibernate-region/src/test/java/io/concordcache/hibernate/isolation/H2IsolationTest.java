@@ -7,7 +7,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class H2IsolationTest extends IsolationContract {
     /** At REPEATABLE READ, H2 takes the snapshot of each table at its first use. */
     @Override

@@ -15,12 +15,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.Session;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An entry that the database contradicts is evicted on every node, and an older version never replaces a committed one. */
+@Tag("slow")
 class HealingTest extends BankFixture {
     private static final String OUTSIDE_CHANGE = "update Note set version = 1, text = 'new'";
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a statement has committed is invalidated, although its transaction is rolled back. */
-@Tag("preview")
+@Tag("each-version")
+@Tag("slow")
 class ImplicitCommitTest extends BankFixture {
     enum Commit {
         TRUNCATE(session -> nativeStatement(session, "truncate table Visit")),

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A lower version evicts an entry only if neither a snapshot nor a replica's lag explains it. Plain statements stand for the older database. */
 @Tag("slow")
-@Tag("one-version")
 class LostCommitTest extends BankFixture {
     static final String SHORT = "1s";
 

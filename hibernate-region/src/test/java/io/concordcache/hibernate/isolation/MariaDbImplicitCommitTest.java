@@ -8,7 +8,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("system")
-@Tag("one-version")
 class MariaDbImplicitCommitTest extends ImplicitCommitTest {
     private DatabaseServer server;
 

@@ -23,7 +23,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Commits that time out or are refused, and a failover that loses commits, on a real server. */
 @Tag("system")
-@Tag("one-version")
 class PostgresqlFailureTest extends BankFixture {
     private PostgresqlServer server;
 

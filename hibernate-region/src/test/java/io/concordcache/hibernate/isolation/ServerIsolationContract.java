@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("system")
-@Tag("one-version")
 abstract class ServerIsolationContract extends IsolationContract {
     DatabaseServer server;
 

@@ -183,7 +183,6 @@ class RoundTripsTest {
         return SampleSize.select(Page.values());
     }
 
-    @Tag("one-version")
     @Tag("sampled")
     @ParameterizedTest
     @MethodSource("sampledPages")

@@ -5,7 +5,6 @@ import io.concordcache.hibernate.WithoutReadTimeout;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
-@Tag("one-version")
 @WithoutReadTimeout
 class ClientMutableStateTest extends MutableStateTest {
     @Override

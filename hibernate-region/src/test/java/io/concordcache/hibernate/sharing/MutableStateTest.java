@@ -37,10 +37,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No edit of an object that a session has given to the cache, or got from it, reaches another session. */
-@Tag("preview")
+@Tag("each-version")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
 @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternatives
+@Tag("slow")
 class MutableStateTest {
     /** Each returns its result, with the mutable argument if it has one. */
     enum Read {

@@ -4,7 +4,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
-@Tag("one-version")
 class OtherLayoutsMutableStateTest extends MutableStateTest {
     @Override
     Map<String, ?> settings() {

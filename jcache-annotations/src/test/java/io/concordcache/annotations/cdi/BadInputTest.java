@@ -33,6 +33,7 @@ import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invalid usage is rejected with a clear message, at deployment or at the call. */
+@Tag("slow")
 class BadInputTest {
     private final List<SeContainer> started = new ArrayList<>();
     private CacheManager manager;

@@ -33,8 +33,10 @@ import javax.cache.configuration.MutableConfiguration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ComputeOnceTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int THREADS = 8;

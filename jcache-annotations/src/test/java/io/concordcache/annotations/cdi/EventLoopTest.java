@@ -25,11 +25,13 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls from a Vert.x event loop, with a cache manager that can be paused and that rejects calls from the loop. */
 @Timeout(120)
+@Tag("slow")
 class EventLoopTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
 

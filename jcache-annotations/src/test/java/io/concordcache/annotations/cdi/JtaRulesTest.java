@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transaction rules in Weld, with Narayana's {@code @Transactional} interceptors. */
+@Tag("slow")
 class JtaRulesTest {
     abstract static class Rules extends TransactionRulesContract {
         Rules(StoreRole role) {
@@ -53,7 +54,6 @@ class JtaRulesTest {
     }
 
     @Nested
-    @Tag("slow")
     class OnAMember extends Rules {
         OnAMember() {
             super(StoreRole.MEMBER);
@@ -61,7 +61,6 @@ class JtaRulesTest {
     }
 
     @Nested
-    @Tag("slow")
     class OnAClient extends Rules {
         OnAClient() {
             super(StoreRole.CLIENT);
@@ -69,7 +68,6 @@ class JtaRulesTest {
     }
 
     @Nested
-    @Tag("slow")
     class OnShards extends Rules {
         OnShards() {
             super(StoreRole.PARTITIONED);
@@ -77,7 +75,6 @@ class JtaRulesTest {
     }
 
     @Nested
-    @Tag("slow")
     class WithoutSoftLocks extends Rules {
         WithoutSoftLocks() {
             super(StoreRole.LEVEL_2);

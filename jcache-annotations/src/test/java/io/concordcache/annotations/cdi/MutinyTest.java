@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Methods that return a {@code Uni} or a {@code Multi}, called from a thread that may block. */
+@Tag("slow")
 class MutinyTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
 

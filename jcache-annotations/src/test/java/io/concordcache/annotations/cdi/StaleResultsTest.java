@@ -45,6 +45,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Annotated methods with concurrent changes and inside JTA transactions, on a Concord client. */
 @Timeout(60)
+@Tag("slow")
 class StaleResultsTest {
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
     private static final AtomicReference<Integer> COMMITTED = new AtomicReference<>();

@@ -31,6 +31,7 @@ import javax.cache.expiry.EternalExpiryPolicy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ExtensionBatcherTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final long TTL = 1_000;
@@ -143,7 +144,6 @@ class ExtensionBatcherTest {
     }
 
     @Test
-    @Tag("slow")
     void aRefusedTtlIsStatedAgainLater() {
         Expiry ttl = Expiry.after(2 * TTL);
         expiry.overrideWith(touched(ttl.millis()));

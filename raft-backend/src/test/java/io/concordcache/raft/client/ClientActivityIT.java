@@ -22,11 +22,13 @@ import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The status and the metrics show the clients of each member. */
 @Timeout(120)
+@Tag("slow")
 class ClientActivityIT {
 
     private static long total(AdminClient operator, ToLongFunction<ClientActivity> figure) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Linearizable reads from a client's near cache. */
 @Timeout(120)
+@Tag("slow")
 class ClientLeaseIT {
     private static final int KEYS = 4;
     private static final int CLIENTS = 3;
@@ -162,7 +163,6 @@ class ClientLeaseIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    @Tag("slow")
     void noReadIsOlderThanWhatWasAcknowledged(int members) throws Exception {
         ExecutorService pool = Executors.newCachedThreadPool();
         AtomicBoolean stop = new AtomicBoolean();

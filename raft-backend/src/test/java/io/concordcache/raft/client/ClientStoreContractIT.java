@@ -15,9 +15,11 @@ import io.concordcache.raft.store.CacheStoreContract;
 import io.concordcache.raft.store.ReadLevel;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the store contract against a client of a cluster. */
+@Tag("slow")
 class ClientStoreContractIT extends CacheStoreContract {
     private static LocalCluster cluster;
 

@@ -29,11 +29,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client's near cache while members write. */
 @Timeout(120)
+@Tag("slow")
 class NearCacheReaderIT {
     private static final int KEYS = 3;
     private static final Duration BOUND = Duration.ofSeconds(1);

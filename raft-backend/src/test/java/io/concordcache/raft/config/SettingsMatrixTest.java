@@ -22,11 +22,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each setting, from each source, in each role, has an effect or is named by a message. The starter has Spring's sources. */
+@Tag("slow")
 class SettingsMatrixTest {
     private static final Map<String, String> NONE = Map.of();
     private static final String LOCAL = "concord:local";

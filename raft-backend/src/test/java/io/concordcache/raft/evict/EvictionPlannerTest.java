@@ -32,11 +32,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader that logs the policy's victims keeps its caches within their bounds. */
+@Tag("slow")
 class EvictionPlannerTest {
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
     private final Set<String> causes = new LinkedHashSet<>();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lease reads are linearizable under faults, and each step of the protocol is necessary for that. */
+@Tag("slow")
 class LeaseSimulationTest {
     /** A million seeds take about half an hour on two cores. */
     private static final long SEEDS = SampleSize.of("concord.lease.seeds", 10_000);
@@ -118,7 +119,6 @@ class LeaseSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeaseThatIsKeptWhileASnapshotIsLoadedIsCaught() {
         assertCaught(1206, seed -> new LeaseSimulation(seed) {
             @Override
@@ -127,7 +127,6 @@ class LeaseSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aSnapshotWithoutHoldersIsCaught() {
         assertCaught(501, seed -> new LeaseSimulation(seed) {
             @Override

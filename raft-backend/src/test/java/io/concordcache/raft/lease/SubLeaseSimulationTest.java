@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Near-cache reads of clients are linearizable under faults, and each step of the protocol is necessary for that. */
+@Tag("slow")
 class SubLeaseSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.sublease.seeds", 10_000);
 
@@ -166,7 +167,6 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aRewrittenLogThatIsNotHeldBackIsCaught() {
         assertCaught(1553, seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];

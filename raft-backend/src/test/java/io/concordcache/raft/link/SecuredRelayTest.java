@@ -32,12 +32,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may be relayed, where to, and with which roles. */
 @Timeout(60)
+@Tag("slow")
 class SecuredRelayTest {
     private static final TestCa AUTHORITY = new TestCa("authority");
     private static final int RELAYS = 10;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up running clusters and restores the backups. */
 @Timeout(120)
+@Tag("slow")
 class BackupIT {
     private static final int ACCOUNTS = 200;
     private static final long SUM = 100L * ACCOUNTS;
@@ -140,7 +141,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag("slow")
     void aBackupHasAllAcknowledgedWrites() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();

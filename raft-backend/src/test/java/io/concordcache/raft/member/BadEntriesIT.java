@@ -26,11 +26,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Log entries that no client of this release would send: none is appended, and the leader keeps its leadership. */
 @Timeout(120)
+@Tag("slow")
 class BadEntriesIT {
     private static final int KIB = 1 << 10;
 

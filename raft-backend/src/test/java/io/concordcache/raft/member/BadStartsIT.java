@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * member's files.
  */
 @Timeout(180)
+@Tag("slow")
 class BadStartsIT extends FilesFixture {
     @Test
     @DisplayName("a directory on a file system that is full or read-only")

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class ClusterIT {
     /** As a server stops itself when it votes with a configuration that does not include it yet. */
     @Test
@@ -86,7 +87,6 @@ class ClusterIT {
 
     /** Otherwise it would rely on outdated match indexes of its followers. */
     @Test
-    @Tag("slow")
     void aRestartedLeaderForgetsItsFollowers() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
@@ -141,7 +141,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("slow")
     void aMemberClosedDuringARestartStaysClosed() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
@@ -161,7 +160,6 @@ class ClusterIT {
 
     /** Its replica is stale until another member reports the commit index. */
     @Test
-    @Tag("slow")
     void sessionsAndListenersStayMonotonicAcrossARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             String id = cluster.leader().equals("m1") ? "m2" : "m1";
@@ -196,7 +194,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("slow")
     void aClientOfALaggingMemberReceivesNoDuplicateEvents() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Member behind = cluster.members().get(0);
@@ -281,7 +278,6 @@ class ClusterIT {
 
     /** A starting member reports an empty log; it must not be sent the same snapshot forever. */
     @Test
-    @Tag("slow")
     void aMemberAheadOfTheSnapshotIsSentTheFollowingEntries() throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("snapshots.entries", 10L)))) {

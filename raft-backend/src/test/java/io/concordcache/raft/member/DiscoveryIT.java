@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Under TLS, members learn of others that neither their seed list nor their log names. */
 @Timeout(60)
+@Tag("slow")
 class DiscoveryIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String HOST = "127.0.0.1";
@@ -81,7 +82,6 @@ class DiscoveryIT {
 
     /** The seed learns of the leader only from the leader's probes, and must accept its log. */
     @Test
-    @Tag("slow")
     void aSeedRejoinsAClusterThatItsListDoesNotName() throws Exception {
         List<Member> both = LocalCluster.freeMembers("seed", "other");
         Member seed = both.get(0);

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class FollowerLogIT {
     private static Object in(Object object, String field) throws ReflectiveOperationException {
         Field found = object.getClass().getDeclaredField(field);

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Writes wait for members with a read lease, so only members that serve reads hold one. */
 @Timeout(120)
+@Tag("slow")
 class LeasesIT {
     private static LocalCluster start(Duration lease) throws IOException {
         return LocalCluster.start(

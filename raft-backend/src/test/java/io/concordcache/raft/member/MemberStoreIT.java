@@ -40,9 +40,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The embedded member on a real log: restarts, snapshots, limits and corrupt files. */
+@Tag("slow")
 class MemberStoreIT extends FilesFixture {
     private MemberSettings disk() {
         return MemberSettings.durable(Durability.DISK, directory());

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A store stays within {@code memory.max}: it evicts what it may, and refuses the rest. */
 @Timeout(120)
+@Tag("slow")
 class MemoryBudgetIT {
     private static final long BUDGET = 4 << 20;
     private static final long DATA_LIMIT = BUDGET * 85 / 100;
@@ -197,7 +198,6 @@ class MemoryBudgetIT {
     }
 
     @Test
-    @Tag("slow")
     void theSmallestMembersLimitAppliesEvenWhileItIsDown() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         3,
@@ -227,7 +227,6 @@ class MemoryBudgetIT {
     }
 
     @Test
-    @Tag("slow")
     void aFullStoreReportsAnOutageWithoutAQuorumAndIsFullAgainAfterARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> with(settings, BUDGET));
                 ClientStore client = ClientStore.connect(RecordCopier.with(

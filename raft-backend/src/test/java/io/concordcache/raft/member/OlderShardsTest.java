@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * {@code staged} the slots are frozen and copied, and there are only logs. In {@code released} the home shard has
  * released them, b has not activated them, and both have taken a snapshot.
  */
+@Tag("slow")
 class OlderShardsTest {
     private static final String RELEASE_0_3_0 = "e16e0ba6";
     private static final String RELEASE_0_4_0 = "740286a3";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Members and clients fail fast without a quorum, and find its return by themselves. */
 @Timeout(120)
+@Tag("slow")
 class OutageIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -55,7 +56,6 @@ class OutageIT {
     }
 
     @Test
-    @Tag("slow")
     void callsFailFastWhileTheQuorumIsLost() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         3, settings -> RecordCopier.with(settings, Map.of("operationTimeout", TIMEOUT)));

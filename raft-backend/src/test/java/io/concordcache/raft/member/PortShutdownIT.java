@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.InternalChannelz;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PortShutdownIT {
     @Test
     void aStoppingMemberClosesConnectionsBeforeTheirHandshake() throws Exception {

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With durability {@code fsync}, all that was acknowledged survives on a disk that keeps only what was fsynced. */
 @Timeout(120)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
+@Tag("slow")
 class PowerLossIT extends FilesFixture {
     private Path disk;
     private PowerLossFiles layer;
@@ -179,7 +180,6 @@ class PowerLossIT extends FilesFixture {
 
     /** The second member takes no snapshot itself, and holds the early entries only in one from the leader. */
     @Test
-    @Tag("slow")
     void aClusterKeepsAnInstalledSnapshot() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(1, this::onDisk)) {
             MemberStore first = cluster.store("m1");

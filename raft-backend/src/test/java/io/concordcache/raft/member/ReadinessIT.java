@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A store is healthy only if it can serve a linearizable read now. */
 @Timeout(120)
+@Tag("slow")
 class ReadinessIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -76,7 +77,6 @@ class ReadinessIT {
     }
 
     @Test
-    @Tag("slow")
     void theCheckOfAClientDoesNotWaitForTheOperationTimeout() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(1)) {
             ClientSettings defaults = ClientSettings.of("concord", cluster.members());

@@ -33,9 +33,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners of clients and members receive each change once and in order. The tests share a cluster. */
+@Tag("slow")
 class ResumedListenersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

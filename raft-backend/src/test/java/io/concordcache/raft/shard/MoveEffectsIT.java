@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A move keeps the entries of caches and near caches. */
 @Timeout(120)
+@Tag("slow")
 class MoveEffectsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

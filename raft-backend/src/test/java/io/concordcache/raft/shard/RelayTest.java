@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client reaches the home shard through a mapped port, and a firewall keeps it from the added shard. */
 @Timeout(60)
+@Tag("slow")
 class RelayTest {
     private static ShardedCluster cluster;
     private static TcpForwarder firewall;
@@ -117,7 +118,6 @@ class RelayTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("long")
     void aShardThatIsDownFailsFastAndReturns() {
         assertThat(cache.get(ofB)).isNotNull();

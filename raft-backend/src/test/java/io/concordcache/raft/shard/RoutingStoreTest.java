@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The router and the operator's commands, on shards in memory. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class RoutingStoreTest {
     private final LocalShards shards = new LocalShards();
     private final TestCache cache = TestCache.create(shards.connect());
@@ -190,7 +191,6 @@ class RoutingStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void aClientThatNeverReachedAShardStopsWaitingForIt() {
         shards.add("b");
         Bytes key = keysOf("b").get(0);

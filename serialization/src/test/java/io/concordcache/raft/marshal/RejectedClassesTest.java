@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -314,6 +315,7 @@ class RejectedClassesTest {
     /** A set whose elements are back references to one large list, which is hashed each time. */
     @Test
     @DisplayName("one large list as the element of a set, many times")
+    @Tag("slow")
     void aRepeatedLargeKeyIsRejectedQuickly() {
         List<Object> large = new ArrayList<>(Collections.nCopies(300_000, null));
         byte[] once = crafted(new Object[] {large, new HashSet<>(List.of(large))});

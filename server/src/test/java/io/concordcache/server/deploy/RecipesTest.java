@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that the platforms and the product accept the recipes of docs/deploy, and that the files agree with each
  * other.
  */
+@Tag("slow")
 class RecipesTest {
     private static final String PAGE = "docs/deploy.md";
 

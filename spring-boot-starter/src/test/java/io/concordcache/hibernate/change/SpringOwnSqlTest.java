@@ -28,7 +28,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** A transaction sees the statements of {@code JdbcTemplate}, and of a library that keeps Spring's connection. */
 @Tag("system")
-@Tag("one-version")
 class SpringOwnSqlTest extends ChangeFixture {
     private DataSource source;
 

@@ -2,10 +2,12 @@ package io.concordcache.spring.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.core.SpringVersion;
 
+@Tag("each-version")
 class SpringCheckTest {
     @Test
     void eachAssumptionHolds() {

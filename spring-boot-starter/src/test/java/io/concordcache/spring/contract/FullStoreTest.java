@@ -30,7 +30,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Cached methods while the store has reached its budget, with the strictest policy for outages. */
 @Tag("slow")
 @Timeout(120)
-@Tag("one-version")
 class FullStoreTest {
     private static final String[] PROPERTIES = {
         "concord.memory.max=4MB",

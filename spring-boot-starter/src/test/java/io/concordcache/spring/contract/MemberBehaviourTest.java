@@ -4,7 +4,6 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
-@Tag("one-version")
 class MemberBehaviourTest extends BehaviourSuite {
     private final Cluster cluster = new Cluster(3);
 

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contract on clients of three shards, with all caches partitioned. */
 @Tag("slow")
-@Tag("one-version")
 class PartitionedBehaviourTest extends BehaviourSuite {
     private final ShardedCluster cluster = ShardedCluster.start("b", "c");
 

@@ -37,7 +37,6 @@ import reactor.core.scheduler.Schedulers;
 /** Tests an application when its servers return, change their leader, or lose its caches. */
 @Tag("slow")
 @Timeout(120)
-@Tag("one-version")
 class RecoveryTest {
     private static final List<Style> ONE_PER_CACHE =
             List.of(Style.VALUE, Style.FUTURE, Style.MONO, Style.FLUX, Style.JSR107);

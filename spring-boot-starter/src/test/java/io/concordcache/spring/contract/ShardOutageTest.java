@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 /** Cached methods on partitioned caches while one of two shards is down, and after it returns with its data. */
 @Tag("slow")
 @Timeout(180)
-@Tag("one-version")
 class ShardOutageTest {
     private final List<String> keys =
             Stream.generate(Application::newKey).limit(30).toList();

@@ -43,6 +43,7 @@ import reactor.core.publisher.Mono;
 
 /** A hit equals the miss, or the method runs uncached. Direct calls accept more. */
 @Timeout(120)
+@Tag("slow")
 class StoredResultsTest {
     static class Customer extends AbstractAuditable<Object, Long> implements Serializable {
         Customer(long id, Object creator) {
@@ -311,7 +312,6 @@ class StoredResultsTest {
     }
 
     @Nested
-    @Tag("slow")
     class OnAClient extends Results {
         private Cluster cluster;
 

@@ -21,7 +21,6 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
 /** Replica detection with the drivers of MariaDB and MySQL, through a pool and Spring's proxies. */
 @Tag("system")
-@Tag("one-version")
 @Timeout(120)
 class MysqlDetectionTest {
     @TempDir

@@ -35,7 +35,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Isolation levels, rollbacks and plain SQL in Spring's transactions. */
 @Tag("system")
-@Tag("one-version")
 @Timeout(120)
 class PostgresqlTransactionsTest {
     private static PostgresqlServer server;

@@ -42,7 +42,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Reads a row from a paused streaming replica after its update. With a lag of zero, the canaries must find stale entries. */
 @Tag("system")
-@Tag("one-version")
 @Timeout(120)
 class ReplicaTest {
     private static final String NO_LAG = "concord.replica-lag=0s";

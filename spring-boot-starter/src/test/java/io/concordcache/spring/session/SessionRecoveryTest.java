@@ -44,7 +44,6 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
 /** Sessions and their events work again after the cache or the servers were gone, also at an instance that gets no requests. */
 @Tag("slow")
 @Timeout(180)
-@Tag("one-version")
 class SessionRecoveryTest {
     private static final String CACHE = SessionSettings.DEFAULT_CACHE;
 

@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** Three instances of an application, each with a member and a repository of its own, and one session. */
 @Timeout(120)
+@Tag("slow")
 class ThreeMembersTest {
     private static final int ROUNDS = 15;
     private static final int REQUESTS = 6;

@@ -15,6 +15,7 @@ import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Set-ups that Concord cannot guard are reported, and still publish no uncommitted value. */
+@Tag("slow")
 class MissingGuardsTest {
     @Configuration(proxyBeanMethods = false)
     static class OwnInterceptor {

@@ -42,6 +42,7 @@ import org.hibernate.annotations.UpdateTimestamp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.boot.context.annotation.Configurations;
@@ -55,6 +56,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** What a transaction caches if its caller or Hibernate changes a value after the call. */
+@Tag("slow")
 class ReturnedValuesTest {
     private static final Runnable NOTHING = () -> {};
 

@@ -18,15 +18,16 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SpringRulesTest {
     @Nested
+    @Tag("each-version")
     class OnASingleNode extends SpringRulesContract {
         OnASingleNode() {
             super(StoreRole.SINGLE_NODE);
         }
 
         @Test
-        @Tag("slow")
         public void anIdleTransactionRenewsItsLock() {
             String key = newKey();
             methods.newTransaction(() -> {
@@ -68,8 +69,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("slow")
-    @Tag("one-version")
     class OnAMember extends SpringRulesContract {
         OnAMember() {
             super(StoreRole.MEMBER);
@@ -77,8 +76,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("slow")
-    @Tag("one-version")
     class OnAClient extends SpringRulesContract {
         OnAClient() {
             super(StoreRole.CLIENT);
@@ -86,8 +83,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("slow")
-    @Tag("one-version")
     class OnShards extends SpringRulesContract {
         OnShards() {
             super(StoreRole.PARTITIONED);
@@ -95,7 +90,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("slow")
     class WithoutSoftLocks extends SpringRulesContract {
         WithoutSoftLocks() {
             super(StoreRole.LEVEL_2);

@@ -124,6 +124,7 @@ class SmallClientIT {
     }
 
     @Test
+    @Tag("slow")
     void aPackageMayBeOpenToTheStoreModuleOnly() throws Exception {
         Path qualified = Files.writeString(
                 directory.resolve("module-info.java"),

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract on a single node, with the class filter of a cluster. */
 @Tag("slow")
+@Tag("each-version")
 class SingleNodeTest extends AsyncMethodsContract {
     private final Application application = new Application("concord.serialization.single-node=reject");
 

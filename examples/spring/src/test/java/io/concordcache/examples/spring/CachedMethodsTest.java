@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheConfig;
@@ -29,6 +30,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests Spring's annotations with the manual's settings: cached results are reused, evicted ones are recomputed. */
+@Tag("slow")
 class CachedMethodsTest {
     private static final Quote CHEAP = new Quote("tea", new BigDecimal("3.10"));
     private static final Quote DEAR = new Quote("tea", new BigDecimal("4.00"));

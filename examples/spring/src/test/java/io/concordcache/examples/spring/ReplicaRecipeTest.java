@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -20,6 +21,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** Tests the manual's recipe for read replicas. A second database stands for a replica that is behind. */
 @Timeout(120)
+@Tag("slow")
 class ReplicaRecipeTest {
     static class DataSources {
         @Bean

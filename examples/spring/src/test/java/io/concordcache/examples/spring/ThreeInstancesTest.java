@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The example as three executable jars on one database: each is a member, and no other server is needed. */
 @Tag("slow")
-@Tag("one-version")
 class ThreeInstancesTest {
     private static final Pattern SERVING = Pattern.compile("serving (http://127.0.0.1:\\d+)/.*");
     private static final Pattern HITS =

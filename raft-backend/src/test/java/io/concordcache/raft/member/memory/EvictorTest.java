@@ -32,9 +32,11 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entries that the policy has chosen are evicted in few rounds, whatever happens to the log meanwhile. */
+@Tag("slow")
 class EvictorTest {
     private static final int BOUND = 100;
 

@@ -18,11 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the barrier with scripted responses from its peers. */
 @Timeout(30)
+@Tag("slow")
 class ReadBarrierTest {
     private record Asked(Member member, CompletableFuture<MemberPosition> answer) {}
 

@@ -11,8 +11,10 @@ import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ChangeStreamAccessTest {
     /** The access file was reloaded after the request was authorized, but before its stream was registered. */
     @Test

@@ -32,11 +32,13 @@ import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Ratis waits for its gRPC server without a timeout, so no connection may outlive the port. */
 @Timeout(60)
+@Tag("slow")
 class SharedPortShutdownTest {
     private static final int SOCKET_BUFFER_BYTES = 4 << 10;
     private static final int RESPONSE_BYTES = 1 << 20;

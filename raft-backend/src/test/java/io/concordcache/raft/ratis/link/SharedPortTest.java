@@ -22,11 +22,13 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every cluster test also covers gRPC on the shared port. */
 @Timeout(30)
+@Tag("slow")
 class SharedPortTest {
     private final BlockingQueue<SocketChannel> links = new LinkedBlockingQueue<>();
     private final BlockingQueue<SocketChannel> refused = new LinkedBlockingQueue<>();

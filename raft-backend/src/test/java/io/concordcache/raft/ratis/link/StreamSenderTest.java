@@ -37,11 +37,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Both ends of streams on a real link, with the test as the producer. */
 @Timeout(120)
+@Tag("slow")
 class StreamSenderTest {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int CHUNKS_PER_WINDOW = 16;

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corruption is distinguished from the torn writes of a crash. */
+@Tag("slow")
 class LogFilesTest {
     private static final int HEADER = 8;
     private static final int PAGE = 4_096;

@@ -59,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the log with a list model, and with Ratis' own log. */
 @Timeout(60)
+@Tag("slow")
 class MemberLogTest {
     private static final int LARGE = 700_000;
 
@@ -548,7 +549,6 @@ class MemberLogTest {
 
     /** Each new term begins a file, and only the last file is incomplete. */
     @Test
-    @Tag("slow")
     void aLogThatIsClosedWhileItIsWrittenToOpensAgain() throws Exception {
         for (int round = 0; round < 200; round++) {
             MemberLog log = open(Durability.DISK, -1);

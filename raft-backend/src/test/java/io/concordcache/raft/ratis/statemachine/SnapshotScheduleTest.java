@@ -6,9 +6,11 @@ import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.settings.SnapshotTriggers.Trigger;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the cost of snapshots under simulated workloads that are too large to run. */
+@Tag("slow")
 class SnapshotScheduleTest {
     private static final long GB = 1L << 30;
     /** A key of 16 bytes and a value of 100. */
