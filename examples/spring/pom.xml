@@ -108,6 +108,12 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-raft-backend</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <!-- for the build order; the test starts its processes -->
         <dependency>
           <groupId>io.concordcache</groupId>

@@ -1,5 +1,6 @@
 package io.concordcache.admin;
 
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -8,7 +9,6 @@ import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,21 +45,8 @@ final class AdminPortFixture implements AutoCloseable {
         this.server = server;
     }
 
-    static List<Member> freeMembers(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Member> members = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            members.add(new Member("m" + (members.size() + 1), "127.0.0.1", socket.getLocalPort()));
-            socket.close();
-        }
-        return members;
-    }
-
     static MemberStore memberAlone() throws IOException {
-        Member member = freeMembers(1).get(0);
+        Member member = LocalCluster.freeMembers(1).get(0);
         return MemberStore.start(MemberSettings.memory().with(new ClusterSettings(member, List.of(member), false)));
     }
 

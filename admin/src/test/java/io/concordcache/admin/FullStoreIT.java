@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,19 +19,19 @@ class FullStoreIT {
 
     @Test
     void onASingleNode() throws Exception {
-        check(SmallStores.Role.SINGLE);
+        check(StoreRole.SINGLE_NODE);
     }
 
     @Test
     void onAMemberOfThree() throws Exception {
-        check(SmallStores.Role.MEMBER);
+        check(StoreRole.MEMBER);
     }
 
     private static AdminPortFixture.Response put(AdminPortFixture port, String key) throws Exception {
         return port.call("PUT", ORDERS + "/entries/" + key, "shipped", "Content-Type", "text/plain");
     }
 
-    private static void check(SmallStores.Role role) throws Exception {
+    private static void check(StoreRole role) throws Exception {
         try (SmallStores stores = new SmallStores(role);
                 AdminPortFixture port = AdminPortFixture.start((MemberStore) stores.store(), null)) {
             assertThat(port.call("POST", "/v1/caches", "{\"name\":\"orders\"}").status())

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -19,8 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,15 +71,9 @@ class MembersIT {
 
     @Test
     void transfersLeadershipAndChangesMembership() throws Exception {
-        List<Member> members = AdminPortFixture.freeMembers(4);
+        List<Member> members = LocalCluster.freeMembers(4);
         List<Member> first = members.subList(0, 3);
-        List<CompletableFuture<MemberStore>> starts = first.stream()
-                .map(each -> CompletableFuture.supplyAsync(
-                        () -> member(each, first, false), task -> new Thread(task).start()))
-                .toList();
-        for (CompletableFuture<MemberStore> each : starts) {
-            stores.add(each.get(120, TimeUnit.SECONDS));
-        }
+        stores.addAll(LocalCluster.together(first, each -> member(each, first, false)));
         for (MemberStore store : stores) {
             servers.add(AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), null, null)));
         }

@@ -10,7 +10,9 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleUse;
@@ -36,7 +38,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The report names the reasons for misses, also those that another instance causes. */
 @Tag("slow")
@@ -70,12 +71,6 @@ class CacheReportTest {
         int amount;
     }
 
-    enum Node {
-        SINGLE,
-        MEMBER,
-        CLIENT
-    }
-
     private static LocalCluster cluster;
     private static ClientStore client;
 
@@ -104,10 +99,10 @@ class CacheReportTest {
         return cluster.store(cluster.members().get(index).id());
     }
 
-    private SessionFactory open(Node node, Map<String, Object> settings) {
+    private SessionFactory open(StoreRole node, Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
-        if (node != Node.SINGLE) {
-            all.put("store", node == Node.CLIENT ? client : member(0));
+        if (node != StoreRole.SINGLE_NODE) {
+            all.put("store", node == StoreRole.CLIENT ? client : member(0));
         }
         return open(all);
     }
@@ -171,10 +166,10 @@ class CacheReportTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void tellsClearsLocksAndEvictionsApart(Node node) {
+    @BasicRoles
+    void tellsClearsLocksAndEvictionsApart(StoreRole node) {
         SessionFactory app = open(node, Map.of());
-        CacheStore elsewhere = node == Node.SINGLE
+        CacheStore elsewhere = node == StoreRole.SINGLE_NODE
                 ? access(app, Price.class).region().context().store().store()
                 : member(1);
         SessionFactory other = open(Map.of("store", elsewhere));
@@ -191,8 +186,8 @@ class CacheReportTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void namesAHiddenWriterAndAMappingThatClears(Node node) {
+    @BasicRoles
+    void namesAHiddenWriterAndAMappingThatClears(StoreRole node) {
         SessionFactory app = open(node, Map.of("verify", "100%"));
         for (int i = 0; i < 3; i++) {
             assertMiss(app, Invoice.class, () -> charge(app), "cleared-subquery");

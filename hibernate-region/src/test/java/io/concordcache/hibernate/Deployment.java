@@ -8,6 +8,7 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,28 +74,14 @@ public final class Deployment implements AutoCloseable {
             cluster = null;
             stores.add(MemberStore.start(MemberSettings.memory()));
         } else {
-            cluster = LocalCluster.start(LocalCluster.freeMembers("m1"), settings -> atLevel(settings, level));
+            cluster = LocalCluster.start(
+                    LocalCluster.freeMembers("m1"),
+                    settings -> RecordCopier.with(settings, Map.of("featureLevel", level)));
             for (int node = 0; node < (previous == null ? 2 : 1); node++) {
                 stores.add(ClientStore.connect(ClientSettings.of("concord", cluster.members())));
             }
         }
         await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == level));
-    }
-
-    private static MemberSettings atLevel(MemberSettings base, int level) {
-        return new MemberSettings(
-                base.clusterName(),
-                base.durability(),
-                base.directory(),
-                base.listen(),
-                base.cluster(),
-                base.readLease(),
-                base.linkCompression(),
-                base.security(),
-                base.operationTimeout(),
-                base.snapshots(),
-                base.limits(),
-                level);
     }
 
     /** Sets {@code await-unlock=false} on node 0. */

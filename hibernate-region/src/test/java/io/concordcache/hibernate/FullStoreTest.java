@@ -9,6 +9,7 @@ import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.sql.Connection;
@@ -37,13 +38,13 @@ class FullStoreTest {
 
     @Test
     void onASingleNode() throws IOException, SQLException {
-        inACluster(SmallStores.Role.SINGLE);
+        inACluster(StoreRole.SINGLE_NODE);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
-    void inACluster(SmallStores.Role role) throws IOException, SQLException {
+    void inACluster(StoreRole role) throws IOException, SQLException {
         try (SmallStores stores = new SmallStores(role)) {
             Ballast atStart = new Ballast(stores.store()).withoutReserve();
             try (SessionFactory opened = database.open(Map.of(

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.SlowProxy;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
@@ -38,7 +38,7 @@ class ReadTimeoutTest {
     private static final Duration LONGER_THAN_A_LEASE = Duration.ofMillis(1_500);
 
     private final Databases database = new Databases();
-    private final List<SlowProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final List<SessionFactory> factories = new ArrayList<>();
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
     private LocalCluster cluster;
@@ -48,7 +48,7 @@ class ReadTimeoutTest {
     void start() throws IOException {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         for (int i = 0; i < 3; i++) {
-            proxies.add(new SlowProxy(ports.get(i).port(), ports.get(i + 3).port()));
+            proxies.add(TcpProxy.throttled(ports.get(i).port(), ports.get(i + 3).port()));
         }
         cluster = LocalCluster.start(ports.subList(0, 3), settings -> {
             Member listen = ports.get(ports.indexOf(settings.cluster().self()) + 3);
@@ -76,7 +76,7 @@ class ReadTimeoutTest {
         factories.forEach(SessionFactory::close);
         client.close();
         cluster.close();
-        for (SlowProxy proxy : proxies) {
+        for (TcpProxy proxy : proxies) {
             proxy.close();
         }
     }

@@ -20,6 +20,7 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -208,13 +209,13 @@ class RegionConfigurationTest {
 
     @Test
     void theTtlChangesWhileASingleNodeRuns() throws IOException {
-        theTtlChangesWhileTheRegionIsInUse(SmallStores.Role.SINGLE);
+        theTtlChangesWhileTheRegionIsInUse(StoreRole.SINGLE_NODE);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
-    void theTtlChangesWhileTheRegionIsInUse(SmallStores.Role role) throws IOException {
+    void theTtlChangesWhileTheRegionIsInUse(StoreRole role) throws IOException {
         SmallStores stores = new SmallStores(role);
         opened.push(stores);
         store = stores.store();

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.route.RoutingStore;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import javax.cache.expiry.TouchedExpiryPolicy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -32,7 +32,7 @@ class AccessExpiryTest extends RolesFixture {
     private static final Map<String, Integer> ENTRIES =
             IntStream.range(0, 1_000).boxed().collect(Collectors.toUnmodifiableMap(i -> "k" + i, i -> i));
 
-    private void open(Role role) {
+    private void open(StoreRole role) {
         open(role, JCacheFixture.types().expiry(AccessedExpiryPolicy.factoryOf(TTL)));
     }
 
@@ -69,7 +69,7 @@ class AccessExpiryTest extends RolesFixture {
     @ValueSource(booleans = {false, true})
     void warmReadsStayLocalWhileTheirEntriesAreExtended(boolean isTouched) {
         open(
-                Role.CLIENT,
+                StoreRole.CLIENT,
                 JCacheFixture.types()
                         .expiry(isTouched ? TouchedExpiryPolicy.factoryOf(TTL) : AccessedExpiryPolicy.factoryOf(TTL)));
         there.putAll(ENTRIES);
@@ -90,8 +90,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void deferredExtensionsRespectLaterWrites(Role role) {
+    @BasicRoles
+    void deferredExtensionsRespectLaterWrites(StoreRole role) {
         open(role);
         for (String key : new String[] {"read", "updated", "touched", "put", "shortened", "lengthened"}) {
             there.put(key, 1, FAR);
@@ -114,8 +114,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void aDeferredExtensionDoesNotSurviveARemoval(Role role) {
+    @BasicRoles
+    void aDeferredExtensionDoesNotSurviveARemoval(StoreRole role) {
         open(role);
         for (Runnable removal : List.<Runnable>of(() -> there.remove("k"), there::clear)) {
             there.put("k", 1, FAR);
@@ -143,7 +143,7 @@ class AccessExpiryTest extends RolesFixture {
 
     @Test
     void aDeferredExtensionIsSentAtExit() throws Exception {
-        open(Role.CLIENT);
+        open(StoreRole.CLIENT);
         there.put("k", 0, FAR);
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -172,8 +172,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void aCustomPolicyFollowsEntriesThatComeAndGoDuringPutAll(Role role) {
+    @BasicRoles
+    void aCustomPolicyFollowsEntriesThatComeAndGoDuringPutAll(StoreRole role) {
         CustomExpiryPolicy policy = new CustomExpiryPolicy();
         open(role, JCacheFixture.types().expiry(new SingletonFactory<>(policy)));
         there.put("a", 0, FAR);
@@ -188,8 +188,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void theCorrectionAfterPutAllKeepsTheTtlOfALaterWrite(Role role) {
+    @BasicRoles
+    void theCorrectionAfterPutAllKeepsTheTtlOfALaterWrite(StoreRole role) {
         CustomExpiryPolicy policy = new CustomExpiryPolicy();
         open(role, JCacheFixture.types().expiry(new SingletonFactory<>(policy)));
         Map<String, Runnable> writes = Map.of(
@@ -211,7 +211,7 @@ class AccessExpiryTest extends RolesFixture {
         }
     }
 
-    private void openWritingThrough(Role role) {
+    private void openWritingThrough(StoreRole role) {
         open(
                 role,
                 JCacheFixture.types()
@@ -220,8 +220,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void putAllIsAtomicIfAnEntryExpiresDuringItsWriter(Role role) {
+    @BasicRoles
+    void putAllIsAtomicIfAnEntryExpiresDuringItsWriter(StoreRole role) {
         openWritingThrough(role);
         there.put("b", 0);
         there.put("a", 0, Duration.ofMillis(300));
@@ -232,8 +232,8 @@ class AccessExpiryTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void aCustomPolicyExtendsALockedEntry(Role role) {
+    @BasicRoles
+    void aCustomPolicyExtendsALockedEntry(StoreRole role) {
         openWritingThrough(role);
         there.put("k", 0, FAR);
         database.afterWrite.set(() -> {
@@ -246,7 +246,7 @@ class AccessExpiryTest extends RolesFixture {
 
     @Test
     void aReadNearTheDeadlineAwaitsItsExtension() {
-        open(Role.SINGLE);
+        open(StoreRole.SINGLE_NODE);
         there.put("k", 1, Duration.ofSeconds(25));
         assertThat(here.get("k")).isEqualTo(1);
         assertThat(ttl("k")).isGreaterThan(EXTENDED);

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -32,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /** Application objects as keys and values, on a single node, a member of three and a client. */
@@ -47,7 +49,7 @@ class ApplicationObjectsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        List<String> addresses = RolesFixture.freeAddresses();
+        List<String> addresses = FreePorts.addresses(3);
         List<CacheManager> members = RolesFixture.startMembers(PROVIDER, addresses, JSON);
         otherMember = members.get(1);
         managers = List.of(
@@ -71,12 +73,12 @@ class ApplicationObjectsTest {
                 "cache-" + COUNTER.incrementAndGet(), new MutableConfiguration<>().setStatisticsEnabled(true));
     }
 
-    private static Cache<Object, Object> cache(RolesFixture.Role role) {
+    private static Cache<Object, Object> cache(StoreRole role) {
         return cache(managers.get(role.ordinal()));
     }
 
-    private static Cache<Object, Object> elsewhere(RolesFixture.Role role, Cache<Object, Object> cache) {
-        return role == RolesFixture.Role.SINGLE ? cache : otherMember.getCache(cache.getName());
+    private static Cache<Object, Object> elsewhere(StoreRole role, Cache<Object, Object> cache) {
+        return role == StoreRole.SINGLE_NODE ? cache : otherMember.getCache(cache.getName());
     }
 
     private static long nearHits(Cache<?, ?> cache) {
@@ -107,8 +109,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void twoTenantsNeverShareAnEntry(RolesFixture.Role role) {
+    @BasicRoles
+    void twoTenantsNeverShareAnEntry(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         SimpleKey ofNobody = new SimpleKey("eu", new Account(null, 7));
         cache.put(ofNobody, "public");
@@ -128,8 +130,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aKeyThatIsChangedAfterUseCorruptsNothing(RolesFixture.Role role) {
+    @BasicRoles
+    void aKeyThatIsChangedAfterUseCorruptsNothing(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         Account key = new Account(null, 1);
         cache.put(key, "one");
@@ -142,8 +144,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void compositeKeysHitTheNearCacheAndSeeEachWrite(RolesFixture.Role role) {
+    @BasicRoles
+    void compositeKeysHitTheNearCacheAndSeeEachWrite(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         Cache<Object, Object> writer = elsewhere(role, cache);
         for (Object key : List.of(new SimpleKey("eu", 7L), new SimpleKey(List.of(1, 2), 5000L, 5000L))) {
@@ -167,8 +169,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void immutableValuesAreSharedAndOthersCopied(RolesFixture.Role role) {
+    @BasicRoles
+    void immutableValuesAreSharedAndOthersCopied(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         Line line = new Line("tea", BigDecimal.TEN);
         for (List<Line> lines : List.of(List.of(line), ImmutableList.of(line, line))) {
@@ -190,8 +192,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void ordinaryDataPassesByDefault(RolesFixture.Role role) {
+    @BasicRoles
+    void ordinaryDataPassesByDefault(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         assertThat(OrdinaryData.values()).allSatisfy(value -> {
             cache.put("k", value);
@@ -216,8 +218,8 @@ class ApplicationObjectsTest {
     record Declarations(List<Active> active) {}
 
     @ParameterizedTest
-    @EnumSource
-    void allNodesRejectAClassUntilItIsDeclared(RolesFixture.Role role) {
+    @BasicRoles
+    void allNodesRejectAClassUntilItIsDeclared(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         assertThatThrownBy(() -> cache.put("k", List.of(new Active())))
                 .isInstanceOf(CacheRejectedException.class)
@@ -259,8 +261,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void fiftyPostsAndThirtyTagsAreStored(RolesFixture.Role role) {
+    @BasicRoles
+    void fiftyPostsAndThirtyTagsAreStored(StoreRole role) {
         Cache<Object, Object> cache = cache(role);
         cache.put("k", manyToMany(50, 30));
         for (Cache<Object, Object> reader : List.of(cache, cache, elsewhere(role, cache))) {
@@ -282,8 +284,8 @@ class ApplicationObjectsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void classesThatAreNotSerializableAreStoredAsJson(RolesFixture.Role role) {
+    @BasicRoles
+    void classesThatAreNotSerializableAreStoredAsJson(StoreRole role) {
         Invoice invoice = new Invoice();
         invoice.number = "17";
         Cache<String, List<Invoice>> cache = managers.get(role.ordinal())
@@ -295,7 +297,7 @@ class ApplicationObjectsTest {
 
     @Test
     void nothingIsServedInAnOutageAndEverythingAfterARestart(@TempDir Path directory) throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         URI server = URI.create("concord:local?durability=disk&members=" + address + "&directory=" + directory);
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
             CacheManager first = provider.getCacheManager(server, null);

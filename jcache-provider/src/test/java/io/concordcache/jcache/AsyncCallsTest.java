@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,6 @@ import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The order of asynchronous calls, and user code that waits for them. */
 @Tag("slow")
@@ -60,8 +60,8 @@ class AsyncCallsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void callsForOneKeyApplyInCallOrder(Role role) {
+    @BasicRoles
+    void callsForOneKeyApplyInCallOrder(StoreRole role) {
         open(role, types().statistics(true));
         callInOrder(here, 100).run();
         assertThat(here.open().statistics.hits()).isEqualTo(100);
@@ -74,14 +74,14 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void aBurstBeyondTheLimitCompletesWithItsFollowUps() {
-        open(Role.SINGLE, types());
+        open(StoreRole.SINGLE_NODE, types());
         assertThat(burst(12_000, i -> here.putAsync("k" + i, i).thenCompose(done -> here.removeAsync("k" + i))))
                 .allMatch(AsyncCallsTest::result);
     }
 
     @Test
     void aWriteKeepsItsTurnWhileItsKeyIsLocked() {
-        open(Role.CLIENT, types());
+        open(StoreRole.CLIENT, types());
         var client = there.open().client;
         var key = there.open().binding.key("key0");
         long token = client.execute(new Command.LockKey(client.cacheId(), key, 60_000))
@@ -94,7 +94,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void dependentStagesMayBlockForEachOtherAndForLaterCalls() {
-        open(Role.CLIENT, readAndWriteThrough());
+        open(StoreRole.CLIENT, readAndWriteThrough());
         Gate gate = new Gate();
         database.afterWrite.set(gate);
         here.putAsync("k", 2);
@@ -113,7 +113,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void aLoaderOrWriterMayAwaitACallForItsOwnKey() {
-        open(Role.SINGLE, readAndWriteThrough());
+        open(StoreRole.SINGLE_NODE, readAndWriteThrough());
         database.afterRead.set(() -> result(here.putAsync("k", 2)));
         assertThat(result(here.getAsync("k"))).isEqualTo(2);
 
@@ -126,7 +126,7 @@ class AsyncCallsTest extends RolesFixture {
         CacheEntryCreatedListener<String, Integer> listener = events -> {
             throw new IllegalArgumentException("saw " + result(here.getAsync("k")));
         };
-        open(Role.CLIENT, types());
+        open(StoreRole.CLIENT, types());
         here.registerCacheEntryListener(
                 new MutableCacheEntryListenerConfiguration<>(new SingletonFactory<>(listener), null, false, true));
 
@@ -137,7 +137,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void aLoaderHasTheContextClassLoaderOfTheCaller() throws Exception {
-        open(Role.CLIENT, readThrough());
+        open(StoreRole.CLIENT, readThrough());
         ClassLoader callers = new ClassLoader(getClass().getClassLoader()) {};
         database.afterRead.set(
                 () -> assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(callers));
@@ -150,7 +150,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void loadAllWaitsForEarlierWritesOfItsKeys() throws Exception {
-        open(Role.SINGLE, readThrough());
+        open(StoreRole.SINGLE_NODE, readThrough());
         here.put("k", 0);
         burst(100, i -> here.putAsync("k", i));
         var removed = here.removeAsync("k");
@@ -164,7 +164,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void badArgumentsFailTheStageAndAClosedCacheTheCall() {
-        open(Role.SINGLE, types());
+        open(StoreRole.SINGLE_NODE, types());
         for (CompletionStage<?> stage :
                 List.of(here.putAsync("k", null), here.getAsync(null), here.removeAsync(null))) {
             Throwable cause = result(stage.handle((value, failure) -> failure.getCause()));
@@ -176,7 +176,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void closingWaitsForAcceptedWrites() {
-        open(Role.CLIENT, types());
+        open(StoreRole.CLIENT, types());
         burst(5, i -> here.putAsync("k", i));
 
         here.close();
@@ -186,7 +186,7 @@ class AsyncCallsTest extends RolesFixture {
 
     @Test
     void readersOfOneSlowKeyDoNotDelayOtherLoads() {
-        open(Role.SINGLE, readThrough().statistics(true));
+        open(StoreRole.SINGLE_NODE, readThrough().statistics(true));
         database.rows.put("other", 2);
         Gate gate = new Gate();
         database.afterRead.set(gate);

@@ -7,6 +7,9 @@ import static io.concordcache.jcache.JCacheFixture.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.TcpProxy;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -32,14 +35,14 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class AsyncOutageTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
-    private static PausingProxy proxy;
+    private static TcpProxy proxy;
     private final RolesFixture.Database database = new RolesFixture.Database();
     private ConcordCache<String, Integer> cache;
 
     @BeforeAll
     static void start() throws IOException {
-        String listen = RolesFixture.freeAddresses().get(0);
-        proxy = new PausingProxy(URI.create("//" + listen).getPort());
+        String listen = FreePorts.address();
+        proxy = new TcpProxy(Member.parse(listen));
         PROVIDER.getCacheManager(
                         URI.create("concord:local?members=" + proxy.address() + "&member=" + proxy.address()
                                 + "&listen=" + listen),
@@ -94,7 +97,7 @@ class AsyncOutageTest {
         open("10s", types());
         proxy.pause();
         Runnable check = callInOrder(cache, 200);
-        proxy.disconnect();
+        proxy.dropConnections();
         proxy.resume();
         check.run();
     }

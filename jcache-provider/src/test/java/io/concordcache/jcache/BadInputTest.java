@@ -13,6 +13,8 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import java.io.ByteArrayOutputStream;
@@ -21,8 +23,6 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,22 +79,13 @@ class BadInputTest {
     private static CacheManager client;
     private static ClientStore raw;
 
-    /** The node under test. */
-    enum At {
-        MEMBER,
-        CLIENT
-    }
-
     private Cache<Object, Object> atMember;
     private Cache<Object, Object> atClient;
     private long cacheId;
 
     @BeforeAll
     static void start() throws IOException {
-        String address;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String address = FreePorts.address();
         String settings = "cluster.name=bad-input";
         member = PROVIDER.getCacheManager(
                 URI.create("concord:local?" + settings + "&members=" + address + "&member=" + address
@@ -132,8 +123,8 @@ class BadInputTest {
         atClient.close();
     }
 
-    private Cache<Object, Object> cache(At at) {
-        return at == At.MEMBER ? atMember : atClient;
+    private Cache<Object, Object> cache(StoreRole at) {
+        return at == StoreRole.MEMBER ? atMember : atClient;
     }
 
     private static void refused(Class<? extends Throwable> type, ThrowingCallable call, String... words) {
@@ -149,9 +140,9 @@ class BadInputTest {
     // Input from the application
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a null key, value or bulk element")
-    void nulls(At at) {
+    void nulls(StoreRole at) {
         Cache<Object, Object> cache = cache(at);
         Map<Object, Object> withNull = new HashMap<>();
         withNull.put("a", 1);
@@ -180,9 +171,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("an oversized key and value")
-    void tooLarge(At at) {
+    void tooLarge(StoreRole at) {
         Cache<Object, Object> cache = cache(at);
         String key = "k".repeat(64 << 10);
         refused(CacheRejectedException.class, () -> cache.put(key, 1), "65537", "65536", "limits.key");
@@ -198,9 +189,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a putAll larger than a log entry is chunked and stays atomic")
-    void manyAtOnce(At at) {
+    void manyAtOnce(StoreRole at) {
         Map<Object, Object> many = new HashMap<>();
         for (int i = 0; i < 7_000; i++) {
             many.put("key-" + i, new byte[500]);
@@ -211,9 +202,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("negative and overflowing TTLs")
-    void times(At at) {
+    void times(StoreRole at) {
         ConcordCache<Object, Object> cache = (ConcordCache<Object, Object>) cache(at);
         Duration negative = Duration.ofMillis(-1);
         refused(IllegalArgumentException.class, () -> cache.put("k", 1, negative), "-0.001S");
@@ -234,10 +225,10 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("cache names that contain control characters, are too long or look like paths")
-    void names(At at) throws IOException {
-        CacheManager manager = at == At.MEMBER ? member : client;
+    void names(StoreRole at) throws IOException {
+        CacheManager manager = at == StoreRole.MEMBER ? member : client;
         for (String bad : List.of("", "a\u0000b", "a\r\nb", "a\u2028b", "\ud800", "n".repeat(256))) {
             refused(
                     IllegalArgumentException.class,
@@ -266,11 +257,11 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @SuppressWarnings("unchecked")
     @DisplayName("keys and values that do not match the declared types")
-    void wrongTypes(At at) {
-        CacheManager manager = at == At.MEMBER ? member : client;
+    void wrongTypes(StoreRole at) {
+        CacheManager manager = at == StoreRole.MEMBER ? member : client;
         Cache<String, Integer> typed = manager.createCache(
                 "typed-" + at, new MutableConfiguration<String, Integer>().setTypes(String.class, Integer.class));
         Cache<Object, Object> cache = (Cache<Object, Object>) (Cache<?, ?>) typed;
@@ -332,9 +323,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a gadget as a value, written by the application or bypassing the filter")
-    void gadgetAsValue(At at) {
+    void gadgetAsValue(StoreRole at) {
         Cache<Object, Object> cache = cache(at);
         refused(CacheRejectedException.class, () -> cache.put("k", new Gadget()), "Gadget", "serialization.allow");
         write(key("bad"), crafted(new Gadget()));
@@ -350,9 +341,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a gadget as a key, written by the application or bypassing the filter")
-    void gadgetAsKey(At at) {
+    void gadgetAsKey(StoreRole at) {
         Cache<Object, Object> cache = cache(at);
         refused(CacheRejectedException.class, () -> cache.put(new Gadget(), 1), "Gadget", "serialization.allow");
         refused(CacheRejectedException.class, () -> cache.get(new Gadget()), "Gadget", "serialization.allow");
@@ -365,9 +356,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a gadget within collections and arrays")
-    void nestedGadgets(At at) {
+    void nestedGadgets(StoreRole at) {
         Gadget gadget = new Gadget();
         for (Object hiding : List.of(
                 new ArrayList<>(List.of("a", gadget)),
@@ -385,9 +376,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("nested sets whose hash codes take exponential time")
-    void graphBomb(At at) {
+    void graphBomb(StoreRole at) {
         Cache<Object, Object> cache = cache(at);
         Set<Object> bomb = bomb();
         refused(CacheRejectedException.class, () -> cache.put("k", bomb), "allowed in one cache key or value");
@@ -423,9 +414,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("a small compressed value that declares a huge length")
-    void compressionBomb(At at) {
+    void compressionBomb(StoreRole at) {
         for (byte tag : new byte[] {64, 65}) { // the LZ4 and Zstandard tags
             for (byte[] length : new byte[][] {
                 {-1, -1, -1, -1, 7}, {-1, -1, -1, -1, -1, -1, -1, -1, 127}, {-1, -1, -1, -1, -1, -1, -1, -1, -1, 1}
@@ -466,9 +457,9 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"MEMBER", "CLIENT"})
     @DisplayName("listeners receive the other events, and the log is not flooded")
-    void listenersSurviveUnreadableEntries(At at) {
+    void listenersSurviveUnreadableEntries(StoreRole at) {
         CreatedListener heard = new CreatedListener();
         cache(at)
                 .registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +16,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** More dependent stages block than there are threads for them. */
 @Tag("slow")
@@ -23,7 +24,7 @@ class BlockingStagesTest extends RolesFixture {
     private final CompletableFuture<Boolean> release = new CompletableFuture<>();
 
     /** Returns when all threads for stages are blocked. After the release, each stage runs the action. */
-    private List<CompletionStage<Void>> saturate(Role role, int calls, Runnable action) {
+    private List<CompletionStage<Void>> saturate(StoreRole role, int calls, Runnable action) {
         open(role, readThrough());
         Gate gate = new Gate();
         database.afterRead.set(gate);
@@ -40,8 +41,8 @@ class BlockingStagesTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void threadsAreBoundedAndAwaitedCallsPass(Role role) {
+    @BasicRoles
+    void threadsAreBoundedAndAwaitedCallsPass(StoreRole role) {
         var stages = saturate(role, 1500, () -> here.get("k"));
         try {
             await().during(Duration.ofMillis(200)).atMost(Duration.ofSeconds(5)).until(() -> begun.get() < 100);
@@ -67,14 +68,14 @@ class BlockingStagesTest extends RolesFixture {
 
     @Test
     void stagesMayWaitForTheirOwnCallsByAnyMeans() {
-        var stages = saturate(Role.SINGLE, 300, () -> awaitNestedCalls(3));
+        var stages = saturate(StoreRole.SINGLE_NODE, 300, () -> awaitNestedCalls(3));
         release.complete(true);
         stages.forEach(AsyncCallsTest::result);
     }
 
     @Test
     void aStandstillEndsEvenIfTheAwaitedCallIsUnknown() {
-        var stages = saturate(Role.SINGLE, 100, () -> {});
+        var stages = saturate(StoreRole.SINGLE_NODE, 100, () -> {});
         here.putAsync("k", 2).thenRun(() -> release.complete(true));
         stages.forEach(AsyncCallsTest::result);
     }
@@ -90,7 +91,7 @@ class BlockingStagesTest extends RolesFixture {
     void awaitedStagesMayWaitForAQueuedCall() {
         CompletableFuture<CompletionStage<?>> queued = new CompletableFuture<>();
         Runnable wait = () -> result(result(queued));
-        var earlier = saturate(Role.SINGLE, 200, wait);
+        var earlier = saturate(StoreRole.SINGLE_NODE, 200, wait);
         release.complete(true);
         earlier.forEach(BlockingStagesTest::beginToWait);
         await().until(() -> begun.get() >= 2 * 72);

@@ -3,6 +3,8 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.time.Duration;
@@ -13,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Eviction sees near-cache hits, wherever they happen. */
 @Tag("slow")
@@ -28,17 +29,17 @@ class ClientHitsTest extends RolesFixture {
     private static final int READS_PER_KEY_ON_MEMBER = 13;
 
     @ParameterizedTest
-    @EnumSource(Role.class)
-    void hotKeysSurviveAStreamOfOthers(Role role) {
+    @BasicRoles
+    void hotKeysSurviveAStreamOfOthers(StoreRole role) {
         open(role, JCacheFixture.types().maxEntries(MAX_ENTRIES));
 
-        assertThat(lateMisses(role == Role.MEMBER ? READS_PER_KEY_ON_MEMBER : READS_PER_KEY))
+        assertThat(lateMisses(role == StoreRole.MEMBER ? READS_PER_KEY_ON_MEMBER : READS_PER_KEY))
                 .isLessThan(HOT_KEYS);
     }
 
     @Test
     void canaryWithoutReportsHotKeysAreEvicted() {
-        open(Role.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
+        open(StoreRole.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
         HitReports.suppress(storeOf(here));
 
         assertThat(lateMisses(READS_PER_KEY)).isGreaterThanOrEqualTo(HOT_KEYS);
@@ -48,7 +49,7 @@ class ClientHitsTest extends RolesFixture {
     @Test
     @Tag("long")
     void leaseRenewalsAloneKeepHotKeys() {
-        open(Role.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
+        open(StoreRole.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
 
         assertThat(lateMisses(READS_PER_KEY, round -> "absent")).isLessThan(HOT_KEYS);
     }

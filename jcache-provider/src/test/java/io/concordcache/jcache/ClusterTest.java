@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterAll;
@@ -41,39 +36,18 @@ class ClusterTest {
     private static String servers;
 
     @BeforeAll
-    static void start() throws IOException {
-        List<Integer> ports = freePorts();
-        String members =
-                "m1=127.0.0.1:" + ports.get(0) + ",m2=127.0.0.1:" + ports.get(1) + ",m3=127.0.0.1:" + ports.get(2);
-        servers = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1) + ",127.0.0.1:" + ports.get(2);
-        List<CompletableFuture<CacheManager>> starts = IntStream.rangeClosed(1, 3)
-                .mapToObj(i -> {
-                    URI uri = URI.create("concord:local?members=" + members + "&member=m" + i
-                            + "&operation-timeout=1s&durability=disk&directory=" + directory.resolve("m" + i));
-                    return CompletableFuture.supplyAsync(
-                            () -> PROVIDER.getCacheManager(uri, null), task -> new Thread(task).start());
-                })
-                .toList();
-        managers = starts.stream()
-                .map(start ->
-                        start.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
-                .toList();
+    static void start() {
+        List<Member> members = LocalCluster.freeMembers(3);
+        servers = LocalCluster.serverList(members);
+        managers = LocalCluster.openMembers(
+                members,
+                member -> "operation-timeout=1s&durability=disk&directory=" + directory.resolve(member.id()),
+                uri -> PROVIDER.getCacheManager(uri, null));
     }
 
     @AfterAll
     static void stop() {
         PROVIDER.close();
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
     private static Cache<String, Integer> create(int member, String name) {

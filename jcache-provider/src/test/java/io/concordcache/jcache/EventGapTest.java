@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.EventGaps;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.StoreHolder;
@@ -136,7 +137,7 @@ class EventGapTest extends JCacheFixture {
     @Test
     @Tag("slow")
     void aClientReceivesABulkOperationLargerThanItsMemory() throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         try (CacheManager server = manager("concord:local?members=" + address);
                 CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
             MemoryBudget memory = client.unwrap(StoreHolder.class).store().memory();
@@ -162,7 +163,7 @@ class EventGapTest extends JCacheFixture {
     @Test
     @Tag("slow")
     void aClientReceivesAMassExpiry() throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         try (CacheManager server = manager("concord:local?memory.max=32MB&members=" + address);
                 CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
             Cache<Object, Object> cache = server.createCache(

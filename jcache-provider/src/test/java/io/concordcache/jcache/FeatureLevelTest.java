@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.PrefixLock;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreHolder;
@@ -86,7 +87,7 @@ class FeatureLevelTest {
 
     @Test
     void aClusterRefusesNewCommandsUntilItIsFinalizedWithAllItsMembers() throws IOException {
-        List<String> addresses = RolesFixture.freeAddresses();
+        List<String> addresses = FreePorts.addresses(3);
         List<CacheManager> members = RolesFixture.startMembers(provider, addresses, "&feature-level=1");
         CacheStore member = store(members.get(0));
         CacheStore client = store(provider.getCacheManager(URI.create("concord://" + addresses.get(0)), null));

@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.RolesFixture.Call;
 import io.concordcache.jcache.RolesFixture.Gate;
-import io.concordcache.jcache.RolesFixture.Role;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.Ballast;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
@@ -36,13 +38,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Loads and writes while the store has reached its budget and can evict nothing. */
 @Tag("slow")
 @Timeout(60)
 class FullStoreTest {
-    private static final Map<Role, CacheManager> MANAGERS = new EnumMap<>(Role.class);
+    private static final Map<StoreRole, CacheManager> MANAGERS = new EnumMap<>(StoreRole.class);
 
     private static ConcordCachingProvider provider;
     private static LogLines log;
@@ -95,15 +96,16 @@ class FullStoreTest {
     @BeforeAll
     static void startNodes() throws IOException {
         provider = new ConcordCachingProvider();
-        List<String> addresses = RolesFixture.freeAddresses();
+        List<String> addresses = FreePorts.addresses(3);
         MANAGERS.put(
-                Role.MEMBER,
+                StoreRole.MEMBER,
                 RolesFixture.startMembers(provider, addresses, "&memory.max=4MB")
                         .get(0));
         MANAGERS.put(
-                Role.CLIENT, provider.getCacheManager(URI.create("concord://" + String.join(",", addresses)), null));
+                StoreRole.CLIENT,
+                provider.getCacheManager(URI.create("concord://" + String.join(",", addresses)), null));
         MANAGERS.put(
-                Role.SINGLE,
+                StoreRole.SINGLE_NODE,
                 provider.getCacheManager(URI.create("concord:local?cluster.name=full&memory.max=4MB"), null));
         log = new LogLines("io.concordcache.jcache");
     }
@@ -131,7 +133,7 @@ class FullStoreTest {
 
     /** Opens a cache in which these keys have the value "old", and fills the store. */
     @SuppressWarnings("unchecked") // a class literal has no type arguments
-    private void fill(Role role, ConcordConfiguration.Builder<String, String> configuration, String... keys) {
+    private void fill(StoreRole role, ConcordConfiguration.Builder<String, String> configuration, String... keys) {
         CacheManager manager = MANAGERS.get(role);
         cache = manager.createCache("cache-" + UUID.randomUUID(), configuration.build())
                 .unwrap(ConcordCache.class);
@@ -145,8 +147,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aPlainWriteIsRejectedAndLeavesTheOldValue(Role role) {
+    @BasicRoles
+    void aPlainWriteIsRejectedAndLeavesTheOldValue(StoreRole role) {
         fill(role, unlimited(), "a", "b");
 
         List.<Runnable>of(
@@ -172,8 +174,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aReadReturnsWhatItLoads(Role role) {
+    @BasicRoles
+    void aReadReturnsWhatItLoads(StoreRole role) {
         fill(role, readThrough(), "old");
 
         assertThat(cache.get("a")).isEqualTo(LARGE);
@@ -191,8 +193,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void waitersShareARefusedLoadUnlessItsKeyWasRemoved(Role role) throws Exception {
+    @BasicRoles
+    void waitersShareARefusedLoadUnlessItsKeyWasRemoved(StoreRole role) throws Exception {
         fill(role, unlimited());
         for (boolean isRemoved : new boolean[] {false, true}) {
             Gate gate = new Gate();
@@ -214,8 +216,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aRefusedReloadRemovesTheOldValueAndLoadAllReportsIt(Role role) {
+    @BasicRoles
+    void aRefusedReloadRemovesTheOldValueAndLoadAllReportsIt(StoreRole role) {
         fill(role, readThrough(), "a", "b");
 
         for (boolean replaces : new boolean[] {false, true}) {
@@ -230,8 +232,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aRefusedRefreshRemovesTheOldValue(Role role) {
+    @BasicRoles
+    void aRefusedRefreshRemovesTheOldValue(StoreRole role) {
         fill(role, readThrough().refreshAfter(Duration.ofMillis(1)), "a");
 
         await().until(() -> cache.get("a").equals(LARGE));
@@ -240,8 +242,8 @@ class FullStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aChangeThatTheWriterHasMadeSucceedsAndRemovesTheOldValue(Role role) {
+    @BasicRoles
+    void aChangeThatTheWriterHasMadeSucceedsAndRemovesTheOldValue(StoreRole role) {
         fill(role, readThrough().writeThrough(new SingletonFactory<>(rows)), "a", "b", "c", "d", "e");
         String changed = LARGE + "changed";
 

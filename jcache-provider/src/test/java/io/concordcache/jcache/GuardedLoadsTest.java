@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.net.URI;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** No load stores or shares a value that was read before a write of its key. */
@@ -73,12 +74,12 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     static Stream<Arguments> rolesAndWays() {
-        return Stream.of(Role.values()).flatMap(role -> Stream.of(Way.values()).map(way -> Arguments.of(role, way)));
+        return StoreRole.BASIC.stream().flatMap(role -> Stream.of(Way.values()).map(way -> Arguments.of(role, way)));
     }
 
     @ParameterizedTest
     @MethodSource("rolesAndWays")
-    void aLoadConcurrentWithAWriteIsRefusedAndTheNextIsStored(Role role, Way way) throws Exception {
+    void aLoadConcurrentWithAWriteIsRefusedAndTheNextIsStored(StoreRole role, Way way) throws Exception {
         open(role, readThrough());
         for (Map.Entry<String, Runnable> write : writes().entrySet()) {
             database.afterRead.set(() -> {
@@ -97,7 +98,7 @@ class GuardedLoadsTest extends RolesFixture {
 
     @ParameterizedTest
     @MethodSource("rolesAndWays")
-    void aLoadReplacesNoNewerPut(Role role, Way way) throws Exception {
+    void aLoadReplacesNoNewerPut(StoreRole role, Way way) throws Exception {
         open(role, readThrough());
         database.afterRead.set(() -> there.put("k", 2));
         load(way);
@@ -106,8 +107,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void invalidateIfRemovesMatchingKeysWithoutTheWriter(Role role) {
+    @BasicRoles
+    void invalidateIfRemovesMatchingKeysWithoutTheWriter(StoreRole role) {
         open(role, JCacheFixture.types().writeThrough(new SingletonFactory<>(database)));
         there.putAll(Map.of("a1", 1, "a2", 2, "b", 3));
 
@@ -135,8 +136,8 @@ class GuardedLoadsTest extends RolesFixture {
 
     /** As Spring does for {@code @Cacheable(sync = true)}. */
     @ParameterizedTest
-    @EnumSource
-    void aProcessorThatComputesAMissingValueRunsAgain(Role role) {
+    @BasicRoles
+    void aProcessorThatComputesAMissingValueRunsAgain(StoreRole role) {
         open(role, JCacheFixture.types());
         database.afterRead.set(() -> {
             database.rows.put("k", 2);
@@ -163,8 +164,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aWaiterThatCameAfterTheRemovalLoadsAgain(Role role) throws Exception {
+    @BasicRoles
+    void aWaiterThatCameAfterTheRemovalLoadsAgain(StoreRole role) throws Exception {
         open(role, readThrough());
         for (String key : List.of("k", "a row that is inserted")) {
             Integer before = database.rows.get(key);
@@ -185,8 +186,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aReloadIsNotRefusedForAnOlderLoad(Role role) throws Exception {
+    @BasicRoles
+    void aReloadIsNotRefusedForAnOlderLoad(StoreRole role) throws Exception {
         open(role, readThrough());
         reloadBeside(() -> there.get("k"));
         database.rows.put("k", 1);
@@ -208,8 +209,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aFailureFromBeforeTheRemovalIsNotShared(Role role) throws Exception {
+    @BasicRoles
+    void aFailureFromBeforeTheRemovalIsNotShared(StoreRole role) throws Exception {
         open(role, readThrough());
         Gate gate = new Gate();
         Call<Integer> first = new Call<>(() -> here.get("k", key -> {
@@ -226,8 +227,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void anInterruptedLoadFailsNoWaiter(Role role) throws Exception {
+    @BasicRoles
+    void anInterruptedLoadFailsNoWaiter(StoreRole role) throws Exception {
         open(role, readThrough());
         Gate gate = loadIsHeldUp();
         Call<Integer> first = new Call<>(() -> here.get("k"));
@@ -240,8 +241,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aValueThatAnInterruptedThreadHasLoadedIsStored(Role role) {
+    @BasicRoles
+    void aValueThatAnInterruptedThreadHasLoadedIsStored(StoreRole role) {
         open(role, readThrough());
         database.afterRead.set(() -> Thread.currentThread().interrupt());
         Integer value = here.get("k");
@@ -258,7 +259,7 @@ class GuardedLoadsTest extends RolesFixture {
 
     @Test
     void aProcessorThatOutlastsTheOperationTimeoutGetsTheValueOfTheWinner() {
-        open(Role.CLIENT, JCacheFixture.types());
+        open(StoreRole.CLIENT, JCacheFixture.types());
 
         assertThat(compute(here, () -> {
                     there.put("k", 7);
@@ -268,8 +269,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void theClusterLockOfASlowLoadIsReentrant(Role role) {
+    @BasicRoles
+    void theClusterLockOfASlowLoadIsReentrant(StoreRole role) {
         open(role, JCacheFixture.types());
         assertThat(here.get("slow", key -> taking(Duration.ofMillis(110), 1))).isEqualTo(1);
         CacheStore store = here.getCacheManager().unwrap(StoreHolder.class).store();
@@ -282,8 +283,8 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aLoadFromAnOldSourceIsRefusedAfterARecentWrite(Role role) {
+    @BasicRoles
+    void aLoadFromAnOldSourceIsRefusedAfterARecentWrite(StoreRole role) {
         open(role, JCacheFixture.types());
         there.remove("k");
         assertThat(here.containsKey("k")).isFalse();
@@ -294,7 +295,7 @@ class GuardedLoadsTest extends RolesFixture {
 
     @Test
     void aPerCallLoaderFailsLikeAConfiguredOne() {
-        open(Role.SINGLE, JCacheFixture.types());
+        open(StoreRole.SINGLE_NODE, JCacheFixture.types());
 
         assertThat(here.get("none", database::load)).isNull();
         assertThatThrownBy(() -> here.get("k", key -> Integer.valueOf(key)))

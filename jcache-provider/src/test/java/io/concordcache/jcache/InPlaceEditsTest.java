@@ -2,6 +2,8 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +24,6 @@ import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Edits what was given to a cache or returned by it. No other caller may notice. */
 class InPlaceEditsTest extends RolesFixture {
@@ -35,7 +36,7 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @SuppressWarnings("unchecked") // a class literal has no type arguments
-    private static ConcordCache<Object, Object> create(Role role, UnaryOperator<Object> source) {
+    private static ConcordCache<Object, Object> create(StoreRole role, UnaryOperator<Object> source) {
         CacheLoader<Object, Object> loader = new CacheLoader<>() {
             @Override
             public Object load(Object key) {
@@ -57,8 +58,8 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void readsReturnCopies(Role role) {
+    @BasicRoles
+    void readsReturnCopies(StoreRole role) {
         ConcordCache<Object, Object> cache = create(role, key -> list("row"));
         for (Supplier<Object> read : List.<Supplier<Object>>of(
                 () -> cache.get("k"),
@@ -76,8 +77,8 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void anIteratorRemovesTheEntryThatItReturned(Role role) {
+    @BasicRoles
+    void anIteratorRemovesTheEntryThatItReturned(StoreRole role) {
         ConcordCache<Object, Object> cache = create(role, key -> null);
         cache.put(list("k"), 1);
         Iterator<Cache.Entry<Object, Object>> entries = cache.iterator();
@@ -89,8 +90,8 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void listenersShareOnlyImmutableObjects(Role role) {
+    @BasicRoles
+    void listenersShareOnlyImmutableObjects(StoreRole role) {
         ConcordCache<Object, Object> cache = create(role, key -> null);
         List<Cache.Entry<?, ?>> seen = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 2; i++) {
@@ -109,8 +110,8 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void loadAllDoesNotKeepItsKeys(Role role) throws Exception {
+    @BasicRoles
+    void loadAllDoesNotKeepItsKeys(StoreRole role) throws Exception {
         Gate gate = new Gate();
         ConcordCache<Object, Object> cache = create(role, key -> {
             gate.run();
@@ -129,8 +130,8 @@ class InPlaceEditsTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void asynchronousCallsDoNotKeepTheirArguments(Role role) {
+    @BasicRoles
+    void asynchronousCallsDoNotKeepTheirArguments(StoreRole role) {
         Gate gate = new Gate();
         ConcordCache<Object, Object> cache = create(role, key -> {
             gate.run();
@@ -171,7 +172,7 @@ class InPlaceEditsTest extends RolesFixture {
 
     @Test
     void aLoaderSeesTheTransientFieldsOfAKey() {
-        ConcordCache<Object, Object> cache = create(Role.SINGLE, key -> ((Request) key).token);
+        ConcordCache<Object, Object> cache = create(StoreRole.SINGLE_NODE, key -> ((Request) key).token);
         assertThat(cache.getAsync(new Request()).toCompletableFuture().join()).isEqualTo("token");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -62,7 +63,7 @@ class ListedCachesTest {
 
     @Test
     void discoverableCachesAreListedWhileTheStoreResponds() throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         CacheManager member = open(DISCOVER_ALL + "&members=" + address);
         CacheManager client =
                 open(DISCOVER_ALL + "&servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");
@@ -91,7 +92,7 @@ class ListedCachesTest {
 
     @Test
     void aClientListsOnlyItsOwnCaches() throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         CacheManager member = open("members=" + address);
         assertListsOnlyItsOwnCaches(open("servers=" + address), member);
     }

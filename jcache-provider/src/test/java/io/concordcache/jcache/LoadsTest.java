@@ -2,8 +2,7 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.concordcache.raft.member.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,10 +158,7 @@ class LoadsTest extends JCacheFixture {
 
     @Test
     void slowLoadsAreSerializedAcrossTheCluster(@TempDir Path directory) throws Exception {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         SlowLoader loader = new SlowLoader();
         ConcordConfiguration<String, Integer> configuration =
                 types().readThrough(new SingletonFactory<>(loader)).build();

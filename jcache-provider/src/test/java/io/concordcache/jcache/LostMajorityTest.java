@@ -3,20 +3,16 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,21 +22,7 @@ class LostMajorityTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
-    private String members;
-
-    @BeforeEach
-    void name() throws IOException {
-        List<ServerSocket> free = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        members = IntStream.rangeClosed(1, 3)
-                .mapToObj(i -> "m" + i + "=127.0.0.1:" + free.get(i - 1).getLocalPort())
-                .collect(Collectors.joining(","));
-        for (ServerSocket socket : free) {
-            socket.close();
-        }
-    }
+    private final List<Member> members = LocalCluster.freeMembers(3);
 
     @AfterEach
     void close() {
@@ -48,10 +30,10 @@ class LostMajorityTest {
     }
 
     private CompletableFuture<CacheManager> start(int member) {
-        URI uri = URI.create("concord:local?members=" + members + "&member=m" + member
-                + "&members.away=1s&lost-majority=start-empty&operation-timeout=2s");
-        return CompletableFuture.supplyAsync(
-                () -> provider.getCacheManager(uri, getClass().getClassLoader()), task -> new Thread(task).start());
+        URI uri = LocalCluster.memberUri(
+                members, members.get(member - 1), "members.away=1s&lost-majority=start-empty&operation-timeout=2s");
+        return LocalCluster.inBackground(
+                () -> provider.getCacheManager(uri, getClass().getClassLoader()));
     }
 
     private List<CacheManager> started(int... of) {

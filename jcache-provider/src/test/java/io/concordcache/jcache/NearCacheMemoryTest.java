@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
@@ -22,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The near caches of a store stay within its memory budget, and account for their heap use. */
@@ -46,18 +48,19 @@ class NearCacheMemoryTest {
 
     /** Starts a cluster of one member, and returns the URI for its clients. */
     private String server(String settings) throws IOException {
-        List<String> address = RolesFixture.freeAddresses().subList(0, 1);
+        List<String> address = FreePorts.addresses(1);
         var unused = RolesFixture.startMembers(provider, address, settings);
         return "concord://" + address.get(0) + "?operation-timeout=30s" + settings;
     }
 
-    private CacheManager open(RolesFixture.Role role, String settings) throws IOException {
+    private CacheManager open(StoreRole role, String settings) throws IOException {
         return switch (role) {
-            case SINGLE -> provider.getCacheManager(URI.create("concord:local?" + settings), null);
+            case SINGLE_NODE -> provider.getCacheManager(URI.create("concord:local?" + settings), null);
             case MEMBER ->
-                RolesFixture.startMembers(provider, RolesFixture.freeAddresses(), "&" + settings)
+                RolesFixture.startMembers(provider, FreePorts.addresses(3), "&" + settings)
                         .get(0);
             case CLIENT -> provider.getCacheManager(URI.create(server(LONG_LEASE) + "&" + settings), null);
+            default -> throw new IllegalArgumentException("unsupported role " + role);
         };
     }
 
@@ -87,8 +90,8 @@ class NearCacheMemoryTest {
 
     /** Compressed values are small in the replica but large in a near cache. */
     @ParameterizedTest
-    @EnumSource(RolesFixture.Role.class)
-    void nearCachesShareTheLimitAndClosingFreesThem(RolesFixture.Role role) throws IOException {
+    @BasicRoles
+    void nearCachesShareTheLimitAndClosingFreesThem(StoreRole role) throws IOException {
         CacheManager manager = open(role, "memory.max=4MB&caches.default.compression=lz4");
         MemoryBudget memory = memory(manager);
         List<Cache<Integer, String>> caches = List.of(filled(manager, "a", 100), filled(manager, "b", 100));
@@ -102,7 +105,7 @@ class NearCacheMemoryTest {
 
     @Test
     void anIdleNearCacheShrinksAsTheDataGrows() throws IOException {
-        CacheManager manager = open(RolesFixture.Role.SINGLE, "memory.max=4MB&caches.idle.compression=lz4");
+        CacheManager manager = open(StoreRole.SINGLE_NODE, "memory.max=4MB&caches.idle.compression=lz4");
         MemoryBudget memory = memory(manager);
         readAll(filled(manager, "idle", 100), 100);
         assertThat(memory.use().nearCacheBytes()).isGreaterThan(3 << 20);

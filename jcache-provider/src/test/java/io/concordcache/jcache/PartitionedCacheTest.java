@@ -16,6 +16,7 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.Member;
@@ -452,7 +453,7 @@ class PartitionedCacheTest {
 
     @Test
     void anEmbeddedMemberCreatesOrdinaryCachesAndCannotOpenPartitionedOnes() throws IOException {
-        String address = RolesFixture.freeAddresses().get(0);
+        String address = FreePorts.address();
         ConcordCacheManager member = provider.getCacheManager(
                         URI.create("concord:local?cluster.name=embedded&members=" + address + "&" + PARTITIONED), null)
                 .unwrap(ConcordCacheManager.class);

@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.BucketProxy;
@@ -10,14 +11,10 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.github.bucket4j.grid.jcache.Bucket4jJCache;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -55,22 +52,11 @@ class RateLimitsTest {
     private final AtomicInteger unavailable = new AtomicInteger();
     private List<CacheManager> managers = List.of();
 
-    private void start() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < MEMBERS; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<String> members = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            members.add("m" + (members.size() + 1) + "=127.0.0.1:" + socket.getLocalPort());
-            socket.close();
-        }
-        List<CompletableFuture<CacheManager>> starts = IntStream.rangeClosed(1, MEMBERS)
-                .mapToObj(i -> URI.create(
-                        "concord:local?durability=memory&members=" + String.join(",", members) + "&member=m" + i))
-                .map(uri -> CompletableFuture.supplyAsync(() -> provider.getCacheManager(uri, null), threads))
-                .toList();
-        managers = starts.stream().map(CompletableFuture::join).toList();
+    private void start() {
+        managers = LocalCluster.openMembers(
+                LocalCluster.freeMembers(MEMBERS),
+                member -> "durability=memory",
+                uri -> provider.getCacheManager(uri, null));
     }
 
     @AfterEach

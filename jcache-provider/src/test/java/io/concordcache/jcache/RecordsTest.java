@@ -2,10 +2,9 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.io.Serializable;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -65,10 +64,7 @@ class RecordsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.port();
         cache = PROVIDER.getCacheManager(
                         URI.create("concord:local?cluster.name=records&listen=127.0.0.1:" + port), null)
                 .createCache("records", new MutableConfiguration<>());

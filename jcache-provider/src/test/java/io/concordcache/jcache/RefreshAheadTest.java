@@ -3,6 +3,8 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.StoreRole;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
@@ -13,7 +15,6 @@ import javax.cache.expiry.CreatedExpiryPolicy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class RefreshAheadTest extends RolesFixture {
@@ -34,8 +35,8 @@ class RefreshAheadTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void hitsReturnAtOnceWhileOneNodeReloads(Role role) {
+    @BasicRoles
+    void hitsReturnAtOnceWhileOneNodeReloads(StoreRole role) {
         open(role, readThrough().refreshAfter(AGE));
         Gate gate = refreshIsHeldUp(() -> here.get("k"));
         await().during(AGE.multipliedBy(3))
@@ -49,8 +50,8 @@ class RefreshAheadTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aRefreshResurrectsNoRemovedKey(Role role) {
+    @BasicRoles
+    void aRefreshResurrectsNoRemovedKey(StoreRole role) {
         open(role, JCacheFixture.types().refreshAfter(AGE));
         Gate gate = refreshIsHeldUp(() -> here.get("k", database::load));
         there.remove("k");
@@ -61,8 +62,8 @@ class RefreshAheadTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aFailureKeepsTheValueAndALaterHitRetries(Role role) {
+    @BasicRoles
+    void aFailureKeepsTheValueAndALaterHitRetries(StoreRole role) {
         open(role, readThrough().refreshAfter(AGE));
         here.put("k", 0);
         database.afterRead.set(() -> {
@@ -78,7 +79,7 @@ class RefreshAheadTest extends RolesFixture {
     @Test
     void aRefreshRestartsTheTtlAndADeletedRowRemovesTheEntry() {
         open(
-                Role.SINGLE,
+                StoreRole.SINGLE_NODE,
                 readThrough()
                         .refreshAfter(AGE)
                         .expiry(CreatedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ONE_HOUR)));

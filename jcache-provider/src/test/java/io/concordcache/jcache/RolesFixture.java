@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.operation.DeadlockAwareLock;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.StoreRole;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,14 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
@@ -42,13 +40,6 @@ abstract class RolesFixture {
     private static List<CacheManager> members;
     private static CacheManager client;
 
-    /** Where the cache under test is opened. */
-    enum Role {
-        SINGLE,
-        MEMBER,
-        CLIENT
-    }
-
     final Database database = new Database();
 
     /** The cache under test, and the same cache on another node or in another manager. */
@@ -57,33 +48,17 @@ abstract class RolesFixture {
     ConcordCache<String, Integer> there;
 
     @BeforeAll
-    static void startNodes() throws IOException {
+    static void startNodes() {
         provider = new ConcordCachingProvider();
-        List<String> addresses = freeAddresses();
+        List<String> addresses = FreePorts.addresses(3);
         members = startMembers(provider, addresses, "");
         client = provider.getCacheManager(
                 URI.create("concord://" + String.join(",", addresses) + "?operation-timeout=2s"), null);
     }
 
-    static List<String> freeAddresses() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            return Stream.of(a, b, c)
-                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                    .toList();
-        }
-    }
-
     static List<CacheManager> startMembers(ConcordCachingProvider provider, List<String> addresses, String settings) {
-        List<CompletableFuture<CacheManager>> starts = addresses.stream()
-                .map(address -> URI.create("concord:local?operation-timeout=2s&members=" + String.join(",", addresses)
-                        + "&member=" + address + settings))
-                .map(uri -> CompletableFuture.supplyAsync(
-                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
-                .toList();
-        return starts.stream().map(CompletableFuture::join).toList();
+        return LocalCluster.openMembers(
+                addresses, "operation-timeout=2s" + settings, uri -> provider.getCacheManager(uri, null));
     }
 
     @AfterAll
@@ -96,11 +71,11 @@ abstract class RolesFixture {
     }
 
     @SuppressWarnings("unchecked") // a class literal has no type arguments
-    void open(Role role, ConcordConfiguration.Builder<String, Integer> configuration) {
+    void open(StoreRole role, ConcordConfiguration.Builder<String, Integer> configuration) {
 
         String name = "cache-" + COUNTER.incrementAndGet();
 
-        CacheManager far = role == Role.SINGLE
+        CacheManager far = role == StoreRole.SINGLE_NODE
                 ? provider.getCacheManager(
                         SINGLE_NODE, new ClassLoader(getClass().getClassLoader()) {})
                 : members.get(1);
@@ -108,10 +83,10 @@ abstract class RolesFixture {
         there = far.createCache(name, configuration.build()).unwrap(ConcordCache.class);
     }
 
-    static CacheManager manager(Role role) {
-        return role == Role.SINGLE
+    static CacheManager manager(StoreRole role) {
+        return role == StoreRole.SINGLE_NODE
                 ? provider.getCacheManager(SINGLE_NODE, null)
-                : role == Role.MEMBER ? members.get(0) : client;
+                : role == StoreRole.MEMBER ? members.get(0) : client;
     }
 
     /** Returns the cached value without loading. */

@@ -9,13 +9,12 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ class RollbackTest {
 
     @BeforeEach
     void connect() throws IOException {
-        address = freeAddress();
+        address = FreePorts.address();
         server = start(address, "data");
         client = provider.getCacheManager(
                 URI.create("concord://" + address + "?operation-timeout=20s"),
@@ -58,12 +57,6 @@ class RollbackTest {
         provider.close();
     }
 
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
-    }
-
     private CacheManager start(String listenAt, String directory) {
         return provider.getCacheManager(
                 URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt
@@ -74,7 +67,7 @@ class RollbackTest {
     /** Changes the directory where the client cannot see it, as if the client were paused. */
     private void restartAfter(String directory, Consumer<CacheManager> unseen) throws IOException {
         server.close();
-        try (CacheManager hidden = start(freeAddress(), directory)) {
+        try (CacheManager hidden = start(FreePorts.address(), directory)) {
             unseen.accept(hidden);
         }
         server = start(address, directory);
@@ -212,7 +205,7 @@ class RollbackTest {
     void aCacheThatSurvivedARollbackToBeforeTheEpochsStaysDestroyed() throws IOException {
         server.close();
         serverOptions = "&feature-level=3";
-        try (CacheManager hidden = start(freeAddress(), "upgraded")) {
+        try (CacheManager hidden = start(FreePorts.address(), "upgraded")) {
             create(hidden, "kept", Integer.class).put("a", 0);
         }
         Disks.copy(root.resolve("upgraded"), root.resolve("older"));

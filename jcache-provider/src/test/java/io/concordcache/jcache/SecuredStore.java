@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardAdmin;
 import io.concordcache.raft.shard.ShardCoordinator;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import javax.cache.CacheManager;
 
 /** A store on loopback ports with access control, and a cache manager for each role. Caches named {@code JSON-*} use that format. */
@@ -72,17 +72,14 @@ final class SecuredStore implements AutoCloseable {
             shards().add("data", startShard("data", security).members());
             awaitBalanced();
         } else {
-            List<String> addresses = RolesFixture.freeAddresses().subList(0, topology == Topology.CLUSTER ? 3 : 1);
+            List<String> addresses = FreePorts.addresses(topology == Topology.CLUSTER ? 3 : 1);
             String level =
                     topology.name().startsWith("LEVEL_") ? topology.name().replace("LEVEL_", "&feature-level=") : "";
-            String uri = "concord:local?members=" + String.join(",", addresses) + settings(tls) + "&access.file="
-                    + access + level;
-            List<CompletableFuture<CacheManager>> starts = addresses.stream()
-                    .map(address -> CompletableFuture.supplyAsync(
-                            () -> provider.getCacheManager(URI.create(uri + "&member=" + address), null),
-                            task -> new Thread(task).start()))
-                    .toList();
-            starts.forEach(start -> managers.put(Role.MEMBER, start.join()));
+            List<CacheManager> members = LocalCluster.openMembers(
+                    addresses,
+                    "access.file=" + access + settings(tls) + level,
+                    uri -> provider.getCacheManager(uri, null));
+            managers.put(Role.MEMBER, members.get(members.size() - 1));
             clientUri = "concord://" + String.join(",", addresses) + "?caches.default.partitioned=false";
             peer = connect("peer");
         }

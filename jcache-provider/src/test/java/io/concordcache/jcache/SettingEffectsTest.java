@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -22,7 +23,6 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +113,7 @@ class SettingEffectsTest {
 
     /** The settings of one group do not disturb each other's observations, so that they share two starts. */
     private List<List<Probe>> groups() throws IOException {
-        int port = freePort();
+        int port = FreePorts.port();
         Path data = directory.resolve("data");
         List<Probe> most = List.of(
                 new Probe("operation-timeout", "17s", (manager, own) -> own.operationTimeout()),
@@ -201,7 +201,7 @@ class SettingEffectsTest {
 
     private static List<Object> observe(Role role, Map<String, String> settings, List<Probe> probes)
             throws IOException {
-        String address = "127.0.0.1:" + freePort();
+        String address = FreePorts.address();
         if (role == Role.SINGLE_NODE || role == Role.MEMBER) {
             return observe(application(role, address, settings), null, probes);
         }
@@ -314,12 +314,6 @@ class SettingEffectsTest {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-            return free.getLocalPort();
         }
     }
 

@@ -8,13 +8,14 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.StringValue;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URL;
 import java.util.ArrayList;
@@ -74,17 +75,9 @@ class ValuesByDefaultTest {
     private static CacheManager alone;
     private static CacheManager member;
 
-    enum At {
-        ALONE,
-        MEMBER
-    }
-
     @BeforeAll
     static void start() throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.port();
         alone = PROVIDER.getCacheManager(URI.create("concord:local?cluster.name=values-alone"), null);
         member = PROVIDER.getCacheManager(
                 URI.create("concord:local?cluster.name=values-member&listen=127.0.0.1:" + port), null);
@@ -95,13 +88,13 @@ class ValuesByDefaultTest {
         PROVIDER.close();
     }
 
-    private static <K, V> Cache<K, V> cache(At at, Class<K> keyType, Class<V> valueType) {
-        CacheManager manager = at == At.ALONE ? alone : member;
+    private static <K, V> Cache<K, V> cache(StoreRole at, Class<K> keyType, Class<V> valueType) {
+        CacheManager manager = at == StoreRole.SINGLE_NODE ? alone : member;
         manager.destroyCache("values");
         return manager.createCache("values", new MutableConfiguration<K, V>().setTypes(keyType, valueType));
     }
 
-    private static Object stored(At at, Object value) {
+    private static Object stored(StoreRole at, Object value) {
         Cache<Object, Object> cache = cache(at, Object.class, Object.class);
         cache.put("k", value);
         return cache.get("k");
@@ -129,8 +122,8 @@ class ValuesByDefaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void implementationsOfFieldTypes(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void implementationsOfFieldTypes(StoreRole at) {
         Cache<Integer, Order> orders = cache(at, Integer.class, Order.class);
         orders.put(1, new Order());
         assertThat(orders.get(1).payment.label()).isEqualTo("card 17");
@@ -165,16 +158,16 @@ class ValuesByDefaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void applicationClassesInUntypedCaches(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void applicationClassesInUntypedCaches(StoreRole at) {
         Product product = new Product("chair", List.of(new Card("1"), new Card("2")));
         assertThat(stored(at, product)).isEqualTo(product);
         assertThat(stored(at, List.of(product))).isEqualTo(List.of(product));
     }
 
     @ParameterizedTest
-    @EnumSource
-    void springKeysAndNullValues(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void springKeysAndNullValues(StoreRole at) {
         Cache<Object, Object> cache = cache(at, Object.class, Object.class);
         cache.put(SimpleKey.EMPTY, "none");
         cache.put(new SimpleKey("a", 1), "two");
@@ -219,8 +212,8 @@ class ValuesByDefaultTest {
     @ParameterizedTest
     @MethodSource("values")
     void libraryAndJdkValues(Object value) {
-        assertThat(stored(At.ALONE, value)).isEqualTo(value);
-        assertThat(stored(At.MEMBER, value)).isEqualTo(value);
+        assertThat(stored(StoreRole.SINGLE_NODE, value)).isEqualTo(value);
+        assertThat(stored(StoreRole.MEMBER, value)).isEqualTo(value);
     }
 
     /** Returns stubs, zero and empty collections; Hibernate's collections call their session when they are created. */
@@ -243,8 +236,8 @@ class ValuesByDefaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void hibernateCollections(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void hibernateCollections(StoreRole at) {
         List<String> bag =
                 new PersistentBag<>(stub(SharedSessionContractImplementor.class), new ArrayList<>(List.of("a", "b")));
         Set<String> set = new PersistentSet<>(stub(SharedSessionContractImplementor.class), new HashSet<>(Set.of("a")));
@@ -256,8 +249,8 @@ class ValuesByDefaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void springDataPages(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void springDataPages(StoreRole at) {
         Page<String> page = new PageImpl<>(List.of("a"), PageRequest.of(2, 10, Sort.by("name")), 31);
         assertThat(stored(at, page)).isEqualTo(page);
     }
@@ -275,8 +268,8 @@ class ValuesByDefaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void jdkValuesInFields(At at) throws Exception {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void jdkValuesInFields(StoreRole at) throws Exception {
         Cache<String, Link> links = cache(at, String.class, Link.class);
         XMLGregorianCalendar since = DatatypeFactory.newInstance().newXMLGregorianCalendar("2024-02-29");
         links.put("a", new Link(new URL("http://anna@127.0.0.1:81/x?y#z"), Pattern.compile("a+b"), since));
@@ -289,8 +282,8 @@ class ValuesByDefaultTest {
 
     /** A message is serialized as bytes plus its class name, so its class must be declared. */
     @ParameterizedTest
-    @EnumSource
-    void declaredProtobufMessages(At at) {
+    @EnumSource(names = {"SINGLE_NODE", "MEMBER"})
+    void declaredProtobufMessages(StoreRole at) {
         Cache<String, StringValue> messages = cache(at, String.class, StringValue.class);
         messages.put("a", StringValue.of("b"));
         assertThat(messages.get("a")).isEqualTo(StringValue.of("b"));
@@ -298,6 +291,7 @@ class ValuesByDefaultTest {
 
     @Test
     void nullValuesAreStillRejected() {
-        assertThat(cache(At.ALONE, Object.class, Object.class).get("missing")).isNull();
+        assertThat(cache(StoreRole.SINGLE_NODE, Object.class, Object.class).get("missing"))
+                .isNull();
     }
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.StoreRole;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A writer runs once for each change, and the cache never contradicts it. */
 @Tag("slow")
 class WriteThroughTest extends RolesFixture {
-    private void openWithWriter(Role role) {
+    private void openWithWriter(StoreRole role) {
         open(role, readThrough().writeThrough(new SingletonFactory<>(database)));
     }
 
@@ -38,8 +41,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aClearDuringTheWriterRepeatsNothing(Role role) {
+    @BasicRoles
+    void aClearDuringTheWriterRepeatsNothing(StoreRole role) {
         openWithWriter(role);
         here.put("k", 100);
         database.afterWrite.set(there::clear);
@@ -54,8 +57,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void anEntryThatExpiresDuringTheWriterGetsTheNewValue(Role role) {
+    @BasicRoles
+    void anEntryThatExpiresDuringTheWriterGetsTheNewValue(StoreRole role) {
         openWithWriter(role);
         here.put("k", 1, Duration.ofMillis(300));
         database.afterWrite.set(
@@ -67,8 +70,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void incrementsOnTwoNodesAreExactDespiteConcurrentClears(Role role) throws Exception {
+    @BasicRoles
+    void incrementsOnTwoNodesAreExactDespiteConcurrentClears(StoreRole role) throws Exception {
         openWithWriter(role);
         List<Call<Long>> callers = Stream.of(here, there)
                 .map(cache -> new Call<>(() -> IntStream.range(0, 50)
@@ -84,8 +87,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void bulkWritesHoldTheLocksOfTheirKeys(Role role) throws Exception {
+    @BasicRoles
+    void bulkWritesHoldTheLocksOfTheirKeys(StoreRole role) throws Exception {
         openWithWriter(role);
         for (Runnable bulk :
                 List.<Runnable>of(() -> here.putAll(Map.of("j", 5, "k", 5)), () -> here.removeAll(Set.of("j", "k")))) {
@@ -104,8 +107,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void overlappingBulkWritesEndWithCacheAndDatabaseEqual(Role role) throws Exception {
+    @BasicRoles
+    void overlappingBulkWritesEndWithCacheAndDatabaseEqual(StoreRole role) throws Exception {
         openWithWriter(role);
         List<String> keys = IntStream.range(0, 600).mapToObj(i -> "key-" + i).toList();
         AtomicInteger next = new AtomicInteger();
@@ -124,8 +127,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aWriterMayReadItsKeyAndInvalidateCallsNoWriter(Role role) {
+    @BasicRoles
+    void aWriterMayReadItsKeyAndInvalidateCallsNoWriter(StoreRole role) {
         openWithWriter(role);
         database.afterWrite.set(() -> assertThat(here.get("k")).isEqualTo(2));
         here.put("k", 2);
@@ -136,8 +139,8 @@ class WriteThroughTest extends RolesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aStaleLoadNeverReachesTheWriter(Role role) throws Exception {
+    @BasicRoles
+    void aStaleLoadNeverReachesTheWriter(StoreRole role) throws Exception {
         openWithWriter(role);
         assertThat(here.containsKey("k")).isFalse();
         Load<Integer> load = here.beginLoad("k");
@@ -179,7 +182,7 @@ class WriteThroughTest extends RolesFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
-    void anInterruptedWriteLeavesNoLockBehind(Role role) {
+    void anInterruptedWriteLeavesNoLockBehind(StoreRole role) {
         openWithWriter(role);
         Thread.currentThread().interrupt();
         var unused = catchThrowable(() -> here.put("k", 2));
@@ -193,8 +196,8 @@ class WriteThroughTest extends RolesFixture {
     @Test
     void aStoreThatFailsAfterTheWriterIsNotReportedAsNotApplied() throws Exception {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
-            List<CacheManager> members = startMembers(provider, freeAddresses().subList(0, 1), "&cluster.name=down");
-            String address = members.get(0).getURI().getSchemeSpecificPart().replaceAll(".*&member=([^&]*).*", "$1");
+            String address = FreePorts.address();
+            List<CacheManager> members = startMembers(provider, List.of(address), "&cluster.name=down");
             Cache<String, Integer> cache = provider.getCacheManager(
                             URI.create("concord://" + address + "?cluster.name=down&operation-timeout=1s"), null)
                     .createCache(

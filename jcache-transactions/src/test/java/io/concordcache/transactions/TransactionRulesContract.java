@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.ShardedCluster;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Version;
@@ -65,8 +66,10 @@ public abstract class TransactionRulesContract {
 
     @BeforeAll
     public void start() throws IOException {
-        manager = role.start(
-                "caches.refreshed.refresh-after=100ms&caches.tokens.time-to-live=300ms&limits.value=64KB", opened);
+        manager = StoreFixture.start(
+                role,
+                "caches.refreshed.refresh-after=100ms&caches.tokens.time-to-live=300ms&limits.value=64KB",
+                opened);
         methods = startApplication();
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             read(newKey());

@@ -10,6 +10,7 @@ import dev.openfeature.sdk.ProviderState;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.ConcordConfiguration;
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import java.net.URI;
 import java.util.function.IntConsumer;
@@ -48,9 +49,10 @@ class FullStoreTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource
-    void inACluster(Role role) throws IOException {
-        flagsWithDefaultBoundsStayAndCanBeSwitchedOff(role.start(provider, "memory.max=4MB"));
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void inACluster(StoreRole role) throws IOException {
+        flagsWithDefaultBoundsStayAndCanBeSwitchedOff(
+                role.openInCluster("memory.max=4MB", uri -> provider.getCacheManager(uri, null)));
     }
 
     private void flagsWithDefaultBoundsStayAndCanBeSwitchedOff(CacheManager manager) {

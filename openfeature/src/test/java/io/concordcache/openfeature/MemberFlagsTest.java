@@ -1,5 +1,6 @@
 package io.concordcache.openfeature;
 
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import javax.cache.CacheManager;
 import javax.cache.spi.CachingProvider;
@@ -9,6 +10,6 @@ import org.junit.jupiter.api.Tag;
 class MemberFlagsTest extends ConcordFeatureProviderTest {
     @Override
     CacheManager connect(CachingProvider provider, String settings) throws IOException {
-        return Role.MEMBER.start(provider, settings);
+        return StoreRole.MEMBER.openInCluster(settings, uri -> provider.getCacheManager(uri, null));
     }
 }

@@ -13,9 +13,8 @@ import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,9 +44,7 @@ class RecoveryTest {
     private final String address;
 
     RecoveryTest() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        address = FreePorts.address();
         client.onProviderConfigurationChanged(event -> changed.addAll(event.getFlagsChanged()));
     }
 

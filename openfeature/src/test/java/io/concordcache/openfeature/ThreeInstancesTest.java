@@ -8,15 +8,14 @@ import dev.openfeature.sdk.FlagEvaluationDetails;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -40,32 +39,20 @@ class ThreeInstancesTest {
     private final List<URI> uris = new ArrayList<>();
     private List<CacheManager> managers = List.of();
 
-    private void start(String operationTimeout) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<String> members = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            members.add("m" + (members.size() + 1) + "=127.0.0.1:" + socket.getLocalPort());
-            socket.close();
-        }
-        for (int i = 1; i <= 3; i++) {
-            uris.add(URI.create(
-                    "concord:local?members=" + String.join(",", members) + "&member=m" + i + "&operation-timeout="
-                            + operationTimeout + "&durability=disk&directory=" + directory.resolve("m" + i)));
+    private void start(String operationTimeout) {
+        List<Member> members = LocalCluster.freeMembers(3);
+        for (Member member : members) {
+            uris.add(LocalCluster.memberUri(
+                    members,
+                    member,
+                    "operation-timeout=" + operationTimeout + "&durability=disk&directory="
+                            + directory.resolve(member.id())));
         }
         managers = open(uris.stream());
     }
 
     private List<CacheManager> open(Stream<URI> all) {
-        return all
-                .map(uri -> CompletableFuture.supplyAsync(
-                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .toList();
+        return LocalCluster.together(all.toList(), uri -> provider.getCacheManager(uri, null));
     }
 
     @AfterEach

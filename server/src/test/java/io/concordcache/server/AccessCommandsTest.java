@@ -2,6 +2,7 @@ package io.concordcache.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -12,8 +13,6 @@ import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +46,7 @@ class AccessCommandsTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            member = new Member("one", "127.0.0.1", free.getLocalPort());
-        }
+        member = new Member("one", "127.0.0.1", FreePorts.port());
         TestCa authority = new TestCa("authority");
         client = authority.write(directory.resolve("client"), authority.issue("client"));
         String hash = HexFormat.of()

@@ -1,6 +1,6 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import org.junit.jupiter.api.Tag;
 
 /** Commands that write report what happened, against three servers. */
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class ClusterWriteCommandsTest extends WriteCommandsTest {
     @Override
-    SmallStores.Role role() {
-        return SmallStores.Role.MEMBER;
+    StoreRole role() {
+        return StoreRole.MEMBER;
     }
 }

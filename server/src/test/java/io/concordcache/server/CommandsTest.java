@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -13,8 +14,6 @@ import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +40,7 @@ class CommandsTest {
 
     @BeforeAll
     static void startServer() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            member = new Member("one", "127.0.0.1", free.getLocalPort());
-        }
+        member = new Member("one", "127.0.0.1", FreePorts.port());
         server = MemberStore.start(MemberSettings.memory().with(new ClusterSettings(member, List.of(member), false)));
     }
 
@@ -102,10 +99,7 @@ class CommandsTest {
 
     @Test
     void finalizesAnUpgrade(@TempDir Path directory) throws IOException {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         Member old = Member.parse("old=" + address);
         MemberSettings defaults =
                 MemberSettings.member(Durability.DISK, directory, new ClusterSettings(old, List.of(old), false));

@@ -7,10 +7,9 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.openfeature.ConcordFeatureProvider;
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.member.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -27,10 +26,7 @@ class FlagsTest {
 
     @Test
     void theCommandsOfTheManualSwitchAnApplication(@TempDir Path directory) throws Exception {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         Process server = new ProcessBuilder(Jvm.command(
                         "-cp",
                         System.getProperty("java.class.path"),

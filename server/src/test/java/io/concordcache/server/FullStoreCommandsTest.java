@@ -6,6 +6,7 @@ import io.concordcache.admin.EntryText;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -57,15 +58,15 @@ class FullStoreCommandsTest {
 
     @Test
     void againstASingleServer() throws IOException {
-        check(SmallStores.Role.SINGLE);
+        check(StoreRole.SINGLE_NODE);
     }
 
     @Test
     void againstThreeServers() throws IOException {
-        check(SmallStores.Role.MEMBER);
+        check(StoreRole.MEMBER);
     }
 
-    private void check(SmallStores.Role role) throws IOException {
+    private void check(StoreRole role) throws IOException {
         try (SmallStores started = new SmallStores(role)) {
             stores = started;
             assertThat(run("cache create orders")).isZero();

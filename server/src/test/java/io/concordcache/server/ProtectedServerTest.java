@@ -3,13 +3,11 @@ package io.concordcache.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +58,7 @@ class ProtectedServerTest {
                 directory.resolve("access"),
                 ManualTest.block(SECURITY, "text", "# WHO").replaceAll("\\b[0-9a-f]{64}\\b", hash));
 
-        List<Integer> free = freePorts();
+        List<Integer> free = FreePorts.ports(2);
         member = "127.0.0.1:" + free.get(0);
         String admin = "127.0.0.1:" + free.get(1);
         String command = ManualTest.block(ADMIN, "text", "concord server --admin 0.0.0.0");
@@ -106,13 +104,6 @@ class ProtectedServerTest {
 
     private static Path log() {
         return directory.resolve("log");
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return List.of(one.getLocalPort(), other.getLocalPort());
-        }
     }
 
     private static String found(Pattern pattern, String text) {

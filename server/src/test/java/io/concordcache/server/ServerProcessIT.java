@@ -5,12 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.server.runbook.Covers;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
@@ -72,18 +71,6 @@ class ServerProcessIT {
         return new CommandResult(process.exitValue(), out, err);
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
-    }
-
     private void startServer(String id, String members) throws IOException {
         servers.put(
                 id,
@@ -106,7 +93,7 @@ class ServerProcessIT {
 
     @Test
     void threeServersServeCommandsAndSurviveLeaderLoss() throws Exception {
-        List<Integer> ports = freePorts(3);
+        List<Integer> ports = FreePorts.ports(3);
         String members =
                 "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1) + ",c=127.0.0.1:" + ports.get(2);
         for (String id : List.of("a", "b", "c")) {
@@ -164,7 +151,7 @@ class ServerProcessIT {
                         "member is 'd:1', but the members are", "(members: option --members; member: option --member)")
                 .hasLineCount(1);
         Path file = Files.writeString(temporary.resolve("file"), "x");
-        CommandResult inTheWay = run("server --listen 127.0.0.1:" + freePorts(1).get(0) + " --directory " + file);
+        CommandResult inTheWay = run("server --listen " + FreePorts.address() + " --directory " + file);
         assertThat(inTheWay.code()).isEqualTo(1);
         assertThat(inTheWay.err()).contains("a file of that name exists").hasLineCount(1);
     }
@@ -216,7 +203,7 @@ class ServerProcessIT {
     @Tag("system")
     void aReleaseThatIsCopiedOverAnotherRunsAndNamesItself() throws Exception {
         installOverThePreviousRelease();
-        String address = "127.0.0.1:" + freePorts(1).get(0);
+        String address = FreePorts.address();
         startServer("a", "a=" + address);
         Process server = servers.get("a");
         assertThat(server.inputReader().readLine()).startsWith("serving");
@@ -256,7 +243,7 @@ class ServerProcessIT {
     @Test
     @Tag("slow")
     void anotherRatisVersionStopsAMemberButNoClient() throws Exception {
-        String address = "127.0.0.1:" + freePorts(1).get(0);
+        String address = FreePorts.address();
         startServer("a", "a=" + address);
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(installCopy().resolve("lib"), "ratis-common-*.jar");
                 FileSystem jar = FileSystems.newFileSystem(jars.iterator().next())) {
@@ -265,7 +252,7 @@ class ServerProcessIT {
         }
         assertThat(servers.get("a").inputReader().readLine()).startsWith("serving");
 
-        startServer("b", "b=127.0.0.1:" + freePorts(1).get(0));
+        startServer("b", "b=" + FreePorts.address());
         Process member = servers.get("b");
         assertThat(member.inputReader().readLine()).isNull();
         assertThat(member.errorReader().readLine()).contains("needs Apache Ratis", "ratis-common 3.1.3", "concord-bom");
@@ -292,7 +279,7 @@ class ServerProcessIT {
             assertThat(run("--version").err()).isEmpty();
         }
         await().atMost(Duration.ofSeconds(150)).until(() -> hasArchive(folder));
-        startServer("a", "a=127.0.0.1:" + freePorts(1).get(0));
+        startServer("a", "a=" + FreePorts.address());
         Process server = servers.get("a");
         assertThat(server.inputReader().readLine()).startsWith("serving");
         assertThat(Files.readString(Path.of("/proc/" + server.pid() + "/maps"))).contains(folder.toString());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.client.TcpForwarder;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
@@ -13,6 +12,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
@@ -55,7 +55,7 @@ class TlsMappedPortIT {
     private static Path directory;
 
     private static LocalCluster cluster;
-    private static TcpForwarder port;
+    private static TcpProxy port;
     private static long orders;
 
     private record Result(int exitCode, String output) {}
@@ -90,7 +90,7 @@ class TlsMappedPortIT {
                 .map(member -> new Member(member.id(), ADVERTISED, member.port()))
                 .toList();
         cluster = LocalCluster.start(members, TlsMappedPortIT::secured);
-        port = new TcpForwarder(members.get(0));
+        port = new TcpProxy(members.get(0));
         orders = leader().execute(new Command.CreateCache(CacheText.definition("orders", null, null, null)))
                 .afterVersion();
         Mutation seed = new Mutation.Put(EntryText.value("v"), Expiry.BY_RULE);

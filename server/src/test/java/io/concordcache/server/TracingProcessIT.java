@@ -7,6 +7,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.tracing.ConcordTracing;
@@ -16,8 +17,6 @@ import io.opentelemetry.exporter.logging.LoggingSpanExporter;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,10 +65,7 @@ class TracingProcessIT {
 
     @Test
     void aClientTraceContinuesInTheServer() throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.port();
         Path log = temporary.resolve("log");
         Process server = start(port, log);
         try (OpenTelemetrySdk sdk = OpenTelemetrySdk.builder()

@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -51,8 +52,8 @@ class WriteCommandsTest {
     private SmallStores stores;
     private CacheStore store;
 
-    SmallStores.Role role() {
-        return SmallStores.Role.SINGLE;
+    StoreRole role() {
+        return StoreRole.SINGLE_NODE;
     }
 
     @BeforeAll

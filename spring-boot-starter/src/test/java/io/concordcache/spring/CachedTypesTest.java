@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.spring.contract.Role;
+import io.concordcache.raft.member.StoreRole;
+import io.concordcache.spring.contract.Cluster;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -119,11 +120,11 @@ class CachedTypesTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource
-    void inACluster(Role role) throws IOException {
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void inACluster(StoreRole role) throws IOException {
         ApplicationContextRunner failing = runner.withPropertyValues("concord.annotations.on-unavailable=fail");
-        role.run(failing, CachedTypesTest::theFilterAdmitsIt);
-        role.run(runner, CachedTypesTest::itIsStoredAsJson);
+        Cluster.run(role, failing, CachedTypesTest::theFilterAdmitsIt);
+        Cluster.run(role, runner, CachedTypesTest::itIsStoredAsJson);
     }
 
     private static void theFilterAdmitsIt(ApplicationContextRunner application) {

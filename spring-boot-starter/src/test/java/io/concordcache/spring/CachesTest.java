@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -142,12 +140,7 @@ class CachesTest {
     @Test
     @Timeout(60) // members wait for each other for two minutes
     void beansDoNotWaitForTheStoreAndAFailedStartExitsImmediately() throws IOException {
-        List<String> members = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                members.add("127.0.0.1:" + free.getLocalPort());
-            }
-        }
+        List<String> members = FreePorts.addresses(3);
         application
                 .withUserConfiguration(Broken.class)
                 .withPropertyValues("concord.members=" + String.join(",", members), "concord.member=" + members.get(0))

@@ -7,6 +7,7 @@ import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.spring.contract.StarterWarnings;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -147,7 +148,7 @@ class HibernateSetupTest {
     @ParameterizedTest
     @MethodSource("setups")
     void bothInstancesSeeACommitOrStartupSaysWhyNot(Setup setup) throws Exception {
-        String member = Server.freeAddress();
+        String member = FreePorts.address();
         List<String> stores = switch (setup.store) {
             case "member" -> List.of("concord.members=" + member, "concord.servers=" + member);
             case "servers" -> List.of(servers(), servers());
@@ -359,7 +360,7 @@ class HibernateSetupTest {
     void anApplicationThatStartsWithoutServersReadsTheDatabase() throws IOException {
         application(
                         NAMED,
-                        "concord.servers=" + Server.freeAddress(),
+                        "concord.servers=" + FreePorts.address(),
                         "concord.start-without-servers=true",
                         "concord.operation-timeout=200ms")
                 .run(context -> assertAnswersFromTheDatabase(customers(context)));

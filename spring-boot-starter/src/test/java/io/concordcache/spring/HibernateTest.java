@@ -9,7 +9,8 @@ import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
-import io.concordcache.spring.contract.Role;
+import io.concordcache.raft.member.StoreRole;
+import io.concordcache.spring.contract.Cluster;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
@@ -217,9 +218,9 @@ class HibernateTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void anEntityWithAnUnloadedAssociationIsCachedInACluster(Role role) throws IOException {
-        role.run(application, HibernateTest::checkUnloadedAssociation);
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void anEntityWithAnUnloadedAssociationIsCachedInACluster(StoreRole role) throws IOException {
+        Cluster.run(role, application, HibernateTest::checkUnloadedAssociation);
     }
 
     private static void checkUnloadedAssociation(ApplicationContextRunner application) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.spring.contract.StarterWarnings;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -250,7 +251,7 @@ class JCacheSubstitutionTest {
 
     @Test
     void anEmbeddedMemberSeesAClientsCommits() throws IOException {
-        String address = Server.freeAddress();
+        String address = FreePorts.address();
         ApplicationContextRunner application = singleNode().withPropertyValues(LEFTOVER).withPropertyValues(Customers.NO_READ_TIMEOUT);
         assertFresh(
                 application.withPropertyValues("concord.members=" + address),

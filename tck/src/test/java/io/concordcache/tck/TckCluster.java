@@ -2,6 +2,7 @@ package io.concordcache.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.LocalCluster;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class TckCluster implements LauncherSessionListener {
             case "client" -> servers = startIsolatedServers();
             case "shards" -> {
                 shards = new TckShards();
-                System.setProperty("concord.servers", TckMembers.text(shards.home()));
+                System.setProperty("concord.servers", LocalCluster.memberList(shards.home()));
                 System.setProperty("concord.caches.default.partitioned", "true");
             }
             default -> throw new IllegalArgumentException("tck.store must be alone, member, client or shards");

@@ -5,23 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreHolder;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.data.SpanData;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 import org.awaitility.core.ThrowingRunnable;
@@ -49,28 +45,20 @@ class ClusterTracingIT {
     private record Process(CacheManager manager, ConcordCache<String, String> cache, SpanRecorder recorded) {}
 
     @BeforeAll
-    static void start() throws IOException {
-        List<Integer> ports = freePorts();
-        String members =
-                "m1=127.0.0.1:" + ports.get(0) + ",m2=127.0.0.1:" + ports.get(1) + ",m3=127.0.0.1:" + ports.get(2);
-        Map<String, CompletableFuture<CacheManager>> starting = new TreeMap<>();
-        for (String id : List.of("m1", "m2", "m3")) {
-            // Without leases, so that each linearizable read needs a request.
-            String uri = "concord:local?members=" + members + "&member=" + id
-                    + "&read-lease=off&operation-timeout=20s&durability=disk&directory=" + directory.resolve(id);
-            starting.put(
-                    id,
-                    CompletableFuture.supplyAsync(
-                            () -> PROVIDER.getCacheManager(URI.create(uri), null), task -> new Thread(task).start()));
+    static void start() {
+        List<Member> members = LocalCluster.freeMembers(3);
+        // Without leases, so that each linearizable read needs a request.
+        List<CacheManager> managers = LocalCluster.openMembers(
+                members,
+                member -> "read-lease=off&operation-timeout=20s&durability=disk&directory="
+                        + directory.resolve(member.id()),
+                uri -> PROVIDER.getCacheManager(uri, null));
+        for (int i = 0; i < members.size(); i++) {
+            PROCESSES.put(members.get(i).id(), process(managers.get(i)));
         }
-        starting.forEach((id, manager) -> PROCESSES.put(
-                id, process(manager.orTimeout(120, TimeUnit.SECONDS).join())));
         PROCESSES.put(
                 "client",
-                process(PROVIDER.getCacheManager(
-                        URI.create("concord://127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1) + ",127.0.0.1:"
-                                + ports.get(2)),
-                        null)));
+                process(PROVIDER.getCacheManager(URI.create("concord://" + LocalCluster.serverList(members)), null)));
     }
 
     private static String leader() {
@@ -78,17 +66,6 @@ class ClusterTracingIT {
                 PROCESSES.get("m1").manager.unwrap(ClusterAdmin.class).status().leader();
         assertThat(leader).isNotNull();
         return leader;
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
     @SuppressWarnings("unchecked")

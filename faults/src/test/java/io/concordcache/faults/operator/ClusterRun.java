@@ -5,6 +5,7 @@ import io.concordcache.faults.operator.OperatorHistoryChecker.Loss;
 import io.concordcache.faults.operator.RemedySelector.Advice;
 import io.concordcache.faults.operator.Violation.Invariant;
 import io.concordcache.raft.history.Op;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ final class ClusterRun {
     /** Runs until a round ends with at least this many actions, or until a violation. Leaves the evidence in {@code output}. */
     static Result run(long seed, int actions, ServerLauncher launcher, Path output, Consumer<String> progress)
             throws IOException, InterruptedException {
-        try (PortRange ports = PortRange.reserve();
+        try (FreePorts.Block ports = FreePorts.reserveBlock();
                 ServerProcesses servers = new ServerProcesses(launcher, Topology.ofSeed(seed), output)) {
             ClusterRun run = new ClusterRun(seed, servers, ports.first(), progress);
             Result result = run.rounds(actions);

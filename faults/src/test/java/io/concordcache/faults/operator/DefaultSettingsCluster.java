@@ -1,6 +1,7 @@
 package io.concordcache.faults.operator;
 
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** Three servers with the default settings of Concord and of the JVM, but for the heap size. Closing it kills them. */
 public final class DefaultSettingsCluster implements AutoCloseable {
-    private final PortRange ports = PortRange.reserve();
+    private final FreePorts.Block ports = FreePorts.reserveBlock();
     private final List<Member> members = IntStream.range(0, 3)
             .mapToObj(i -> new Member("s" + i, "127.0.0.1", ports.first() + 2 * i)) // the next port is the admin port
             .toList();

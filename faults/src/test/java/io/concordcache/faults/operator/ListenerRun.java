@@ -4,6 +4,7 @@ import io.concordcache.faults.operator.ListenerApplication.Role;
 import io.concordcache.faults.operator.Violation.Invariant;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -65,7 +66,7 @@ public final class ListenerRun {
     private long puts;
     private long rate;
 
-    private ListenerRun(Settings settings, ServerProcesses servers, PortRange ports, Path output) {
+    private ListenerRun(Settings settings, ServerProcesses servers, FreePorts.Block ports, Path output) {
         this.settings = settings;
         this.servers = servers;
         this.members = IntStream.range(0, 3)
@@ -84,7 +85,7 @@ public final class ListenerRun {
                 Path.of(System.getProperty("faults.server")),
                 output.resolve("temporary"),
                 JVM_OPTIONS + " -XX:SharedArchiveFile=classes.jsa " + String.join(" ", settings.jvmOptions));
-        try (PortRange ports = PortRange.reserve();
+        try (FreePorts.Block ports = FreePorts.reserveBlock();
                 ServerProcesses servers = new ServerProcesses(launcher, Topology.FIXED_DISK, output)) {
             launcher.archiveClasses();
             return new ListenerRun(settings, servers, ports, output).run();

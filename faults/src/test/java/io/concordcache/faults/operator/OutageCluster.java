@@ -1,6 +1,7 @@
 package io.concordcache.faults.operator;
 
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
 public final class OutageCluster implements AutoCloseable {
     private static final int SIZE = 3;
 
-    private final PortRange ports = PortRange.reserve();
+    private final FreePorts.Block ports = FreePorts.reserveBlock();
     private final List<Member> members = IntStream.range(0, SIZE)
             .mapToObj(i -> new Member("s" + i, "127.0.0.1", ports.first() + 2 * i)) // the next port is the admin port
             .toList();

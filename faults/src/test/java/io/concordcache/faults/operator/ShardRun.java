@@ -1,5 +1,6 @@
 package io.concordcache.faults.operator;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class ShardRun {
     /** Runs until a procedure ends with at least this many actions, or until a violation. Leaves the evidence in {@code output}. */
     @SuppressWarnings("try") // the log only needs closing
     ClusterRun.Result run(int actions, ServerLauncher launcher, Path output) throws IOException, InterruptedException {
-        try (PortRange ports = PortRange.reserve();
+        try (FreePorts.Block ports = FreePorts.reserveBlock();
                 ServerProcesses processes = new ServerProcesses(launcher, Topology.FIXED_DISK, output);
                 ClientLog unused = new ClientLog(output.resolve("logs/clients.log"))) {
             ClusterRun.Result result = run(actions, new ShardDeployment(processes, ports.first(), this::note));

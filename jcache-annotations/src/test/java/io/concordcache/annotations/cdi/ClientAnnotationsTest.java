@@ -1,5 +1,6 @@
 package io.concordcache.annotations.cdi;
 
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import javax.cache.CacheManager;
 import javax.cache.spi.CachingProvider;
@@ -7,6 +8,6 @@ import javax.cache.spi.CachingProvider;
 class ClientAnnotationsTest extends ConcordAnnotationsContract {
     @Override
     CacheManager connect(CachingProvider provider) throws IOException {
-        return Role.CLIENT.start(provider, "cluster.name=annotations");
+        return StoreRole.CLIENT.openInCluster("cluster.name=annotations", uri -> provider.getCacheManager(uri, null));
     }
 }

@@ -7,6 +7,7 @@ import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.StoreHolder;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -136,9 +137,10 @@ class ConcordTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource
-    void theReturnTypeCountsAsDeclaredInACluster(Role role) throws IOException {
-        assertReturnTypeIsDeclared(role.start(provider, "serialization.filter=strict"));
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void theReturnTypeCountsAsDeclaredInACluster(StoreRole role) throws IOException {
+        assertReturnTypeIsDeclared(
+                role.openInCluster("serialization.filter=strict", uri -> provider.getCacheManager(uri, null)));
     }
 
     private static void assertReturnTypeIsDeclared(CacheManager strict) {

@@ -10,6 +10,7 @@ import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.StoreRole;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -103,9 +104,9 @@ class FullStoreTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource
-    void inACluster(Role role) throws Exception {
-        check(role.start(provider, SETTINGS));
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void inACluster(StoreRole role) throws Exception {
+        check(role.openInCluster(SETTINGS, uri -> provider.getCacheManager(uri, null)));
     }
 
     private static void check(CacheManager manager) throws Exception {

@@ -3,8 +3,8 @@ package io.concordcache.annotations.cdi;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.arjuna.ats.jta.cdi.TransactionExtension;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.transactions.AnnotatedMethods;
-import io.concordcache.transactions.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import jakarta.enterprise.inject.se.SeContainer;
 import javax.transaction.xa.XAException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.StoreRole;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -43,20 +44,23 @@ class MutinyTest {
     abstract static class Contract {
         private final ConcordCachingProvider provider = new ConcordCachingProvider();
         private final Container kind;
-        private final Role role;
+        private final StoreRole role;
         private SeContainer container;
         private ReactiveMethods methods;
         private CompletableFuture<String> work;
         private String key;
 
-        Contract(Container kind, Role role) {
+        Contract(Container kind, StoreRole role) {
             this.kind = kind;
             this.role = role;
         }
 
         @BeforeAll
         void start() throws IOException {
-            Managers.use(role == null ? provider.getCacheManager() : role.start(provider, "durability=memory"));
+            Managers.use(
+                    role == null
+                            ? provider.getCacheManager()
+                            : role.openInCluster("durability=memory", uri -> provider.getCacheManager(uri, null)));
             container = kind.start(ReactiveMethods.class, Managers.class, Managers.CreatingAll.class);
             methods = container.select(ReactiveMethods.class).get();
         }
@@ -224,7 +228,7 @@ class MutinyTest {
     @Tag("long")
     class OnAMember extends Contract {
         OnAMember() {
-            super(Container.OPENWEBBEANS, Role.MEMBER);
+            super(Container.OPENWEBBEANS, StoreRole.MEMBER);
         }
     }
 
@@ -232,7 +236,7 @@ class MutinyTest {
     @Tag("long")
     class OnAClient extends Contract {
         OnAClient() {
-            super(Container.ARC, Role.CLIENT);
+            super(Container.ARC, StoreRole.CLIENT);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
@@ -17,8 +18,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,23 +123,11 @@ class OutageTest {
         }
     }
 
-    static List<String> freeAddresses() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            return Stream.of(a, b, c)
-                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                    .toList();
-        }
-    }
-
     private CompletableFuture<CacheManager> startMember(int index) {
         URI uri = URI.create("concord:local?operation-timeout=2s&durability=disk&directory="
                 + directory.resolve("m" + index).toUri().getRawPath() + "&members=" + String.join(",", addresses)
                 + "&member=" + addresses.get(index));
-        return CompletableFuture.supplyAsync(
-                () -> provider.getCacheManager(uri, null), task -> new Thread(task).start());
+        return LocalCluster.inBackground(() -> provider.getCacheManager(uri, null));
     }
 
     private static void awaitOutage(CacheStore store, boolean wanted) {
@@ -155,7 +142,7 @@ class OutageTest {
     @ParameterizedTest
     @ValueSource(strings = {"member", "client"})
     void resultsComeFromTheMethodAndFailedChangesLeaveNothingStale(String role) throws IOException {
-        addresses = freeAddresses();
+        addresses = FreePorts.addresses(3);
         try (provider) {
             List<CacheManager> members = IntStream.range(0, 3).mapToObj(this::startMember).toList().stream()
                     .map(CompletableFuture::join)

@@ -12,6 +12,7 @@ import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.FreePorts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -19,8 +20,6 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -184,10 +183,7 @@ class StaleResultsTest {
 
     /** Returns a client URI for it. */
     private static URI startServer() throws IOException {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         var unused =
                 provider.getCacheManager(URI.create("concord:local?members=" + address + "&member=" + address), null);
         return URI.create("concord://" + address);

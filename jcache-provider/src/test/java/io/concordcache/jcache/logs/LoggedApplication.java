@@ -1,14 +1,13 @@
 package io.concordcache.jcache.logs;
 
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
@@ -36,7 +35,7 @@ final class LoggedApplication {
         if (arguments.length == 0) {
             return;
         }
-        String list = String.join(",", freeAddresses());
+        String list = String.join(",", FreePorts.addresses(3));
         for (String part : List.of("first start of a cluster", "second start of a cluster")) {
             part(part);
             List<CacheManager> members = members(provider, list, arguments[0]);
@@ -67,13 +66,10 @@ final class LoggedApplication {
     }
 
     private static List<CacheManager> members(ConcordCachingProvider provider, String list, String directory) {
-        List<CompletableFuture<CacheManager>> starts = IntStream.range(0, 3)
-                .mapToObj(i -> URI.create("concord:local?members=" + list + "&member=" + list.split(",")[i]
-                        + "&durability=disk&directory=" + directory + "/m" + i))
-                .map(uri -> CompletableFuture.supplyAsync(
-                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
-                .toList();
-        return starts.stream().map(CompletableFuture::join).toList();
+        return LocalCluster.openMembers(
+                Stream.of(list.split(",")).map(Member::parse).toList(),
+                member -> "durability=disk&directory=" + directory + "/m" + member.port(),
+                uri -> provider.getCacheManager(uri, null));
     }
 
     private static void use(CacheManager manager) {
@@ -88,18 +84,5 @@ final class LoggedApplication {
         if (!"hello".equals(cache.get("key-1"))) {
             throw new IllegalStateException("the cache has lost key-1");
         }
-    }
-
-    private static List<String> freeAddresses() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<String> addresses = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-            socket.close();
-        }
-        return addresses;
     }
 }

@@ -6,14 +6,16 @@ import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.member.BasicRoles;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -21,7 +23,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,16 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** An application that brings Concord with it leaves no thread, thread-local or class loader in Tomcat. */
 @Tag("slow")
 class UndeployTest {
-    enum Role {
-        SINGLE_NODE,
-        MEMBER,
-        CLIENT
-    }
 
     @TempDir
     Path directory;
@@ -49,21 +44,11 @@ class UndeployTest {
     private String settings = "operation-timeout=60s";
 
     /** Forms a cluster of three, and stops the member that the application will be. */
-    private void startServers() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            addresses = Stream.of(a, b, c)
-                    .map(each -> "127.0.0.1:" + each.getLocalPort())
-                    .toList();
-        }
-        var starts = addresses.stream()
-                .map(address -> CompletableFuture.supplyAsync(
-                        () -> servers.getCacheManager(URI.create(member(address)), null),
-                        task -> new Thread(task).start()))
-                .toList();
-        starts.stream().map(CompletableFuture::join).toList().get(2).close();
+    private void startServers() {
+        addresses = FreePorts.addresses(3);
+        LocalCluster.together(addresses, address -> servers.getCacheManager(URI.create(member(address)), null))
+                .get(2)
+                .close();
     }
 
     @AfterEach
@@ -73,13 +58,13 @@ class UndeployTest {
 
     @Test
     void leavesNothingInAnyRole() throws Exception {
-        redeploy(List.of(Role.values()));
+        redeploy(StoreRole.BASIC);
     }
 
     @Tag("long")
     @ParameterizedTest
-    @EnumSource
-    void leavesNothingAfterTwentyRedeployments(Role role) throws Exception {
+    @BasicRoles
+    void leavesNothingAfterTwentyRedeployments(StoreRole role) throws Exception {
         redeploy(Collections.nCopies(21, role));
     }
 
@@ -90,22 +75,23 @@ class UndeployTest {
         TlsSettings tls = authority.write(directory.resolve("tls"), authority.issue("node", "127.0.0.1"));
         settings += "&tls.enabled=true&tls.certificate=" + tls.certificate() + "&tls.key=" + tls.key() + "&tls.trust="
                 + tls.trust();
-        redeploy(List.of(Role.MEMBER, Role.CLIENT));
+        redeploy(List.of(StoreRole.MEMBER, StoreRole.CLIENT));
     }
 
     private String member(String address) {
         return "concord:local?" + settings + "&members=" + String.join(",", addresses) + "&member=" + address;
     }
 
-    private String uri(Role role) {
+    private String uri(StoreRole role) {
         return switch (role) {
             case SINGLE_NODE -> "concord:local?operation-timeout=60s";
             case MEMBER -> member(addresses.get(2));
             case CLIENT -> "concord://" + String.join(",", addresses) + "?" + settings;
+            default -> throw new IllegalArgumentException("unsupported role " + role);
         };
     }
 
-    private void redeploy(List<Role> roles) throws Exception {
+    private void redeploy(List<StoreRole> roles) throws Exception {
         startServers();
         List<String> command = Jvm.command(
 

@@ -15,6 +15,7 @@ import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseStream;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class MappedPortIT {
     private static final Bytes KEY = TextCache.bytes("k");
-    private static final List<TcpForwarder> FIREWALLS = new ArrayList<>();
+    private static final List<TcpProxy> FIREWALLS = new ArrayList<>();
 
     private static List<Member> advertised;
     private static List<Member> listening;
@@ -64,7 +65,7 @@ class MappedPortIT {
         advertised = LocalCluster.freeMembers("m1", "m2", "m3");
         listening = LocalCluster.freeMembers("m1", "m2", "m3");
         for (int i = 0; i < 3; i++) {
-            FIREWALLS.add(new TcpForwarder(advertised.get(i).port(), listening.get(i)));
+            FIREWALLS.add(new TcpProxy(advertised.get(i).port(), listening.get(i)));
         }
         cluster = LocalCluster.start(
                 advertised,
@@ -77,14 +78,14 @@ class MappedPortIT {
     @AfterAll
     static void stop() throws Exception {
         cluster.close();
-        for (TcpForwarder firewall : FIREWALLS) {
+        for (TcpProxy firewall : FIREWALLS) {
             firewall.close();
         }
     }
 
     @BeforeEach
     void blockClients() {
-        FIREWALLS.forEach(TcpForwarder::blockClients);
+        FIREWALLS.forEach(TcpProxy::blockClients);
         leader = advertised.stream().map(Member::id).toList().indexOf(cluster.leader());
         follower = (leader + 1) % 3;
         otherFollower = (leader + 2) % 3;
@@ -96,7 +97,7 @@ class MappedPortIT {
 
     private static ClientSettings settings(Member server) {
         return RecordCopier.with(
-                ClientSettings.of(TcpForwarder.CLIENT_CLUSTER, List.of(server)),
+                ClientSettings.of(TcpProxy.CLIENT_CLUSTER, List.of(server)),
                 Map.of("operationTimeout", Duration.ofSeconds(10)));
     }
 
@@ -109,7 +110,7 @@ class MappedPortIT {
         List<Member> ports = LocalCluster.freeMembers("closed", "open");
         try (LocalCluster single =
                         LocalCluster.start(ports.subList(0, 1), settings -> listeningAt(settings, ports.get(1)));
-                TcpForwarder port = new TcpForwarder(ports.get(1));
+                TcpProxy port = new TcpProxy(ports.get(1));
                 ClientStore client = ClientStore.connect(settings(port.address()))) {
             long created = TextCache.create(client);
             TextCache.put(client, created, "k", "v");
@@ -121,7 +122,7 @@ class MappedPortIT {
     @Test
     void aClientWorksThroughAFollower() throws Exception {
         List<Change> heard = new CopyOnWriteArrayList<>();
-        try (TcpForwarder port = new TcpForwarder(listening.get(follower));
+        try (TcpProxy port = new TcpProxy(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(port.address()))) {
             try (CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
                 TextCache.put(client, cache, "k", "v");
@@ -142,7 +143,7 @@ class MappedPortIT {
     void largeWritesOfSeveralClientsPassThroughAFollower() throws Exception {
         Mutation put = new Mutation.Put(Bytes.wrap(new byte[2_500_000]), Expiry.BY_RULE);
         List<ClientStore> clients = new ArrayList<>();
-        try (TcpForwarder port = new TcpForwarder(listening.get(follower))) {
+        try (TcpProxy port = new TcpProxy(listening.get(follower))) {
             for (int i = 0; i < 4; i++) {
                 clients.add(ClientStore.connect(settings(port.address())));
             }
@@ -160,7 +161,7 @@ class MappedPortIT {
 
     @Test
     void commandsWorkThroughAFollower() throws Exception {
-        try (TcpForwarder port = new TcpForwarder(listening.get(follower));
+        try (TcpProxy port = new TcpProxy(listening.get(follower));
                 AdminClient client = AdminClient.connect(settings(port.address()))) {
             client.admin().finalizeUpgrade();
             String heir = advertised.get(otherFollower).id();
@@ -179,9 +180,9 @@ class MappedPortIT {
 
     @Test
     void aClientThatReachesTheAdvertisedAddressesDoesNotDependOnTheMappedPort() throws Exception {
-        FIREWALLS.forEach(TcpForwarder::admitClients);
+        FIREWALLS.forEach(TcpProxy::admitClients);
         ClientStore client;
-        try (TcpForwarder port = new TcpForwarder(listening.get(follower))) {
+        try (TcpProxy port = new TcpProxy(listening.get(follower))) {
             client = ClientStore.connect(settings(port.address()));
         }
         try (client) {
@@ -191,7 +192,7 @@ class MappedPortIT {
 
     @Test
     void aWriteIsAppliedOnceWhileTheBackendChanges() throws Exception {
-        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
+        try (TcpProxy balancer = new TcpProxy(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(balancer.address()))) {
             for (int i = 0; i < 30; i++) {
                 // The connection closes after the entry is applied, and usually before the client has the response.
@@ -212,7 +213,7 @@ class MappedPortIT {
     void leasesAndListenersFollowTheBackend() throws Exception {
         CacheStore writer = cluster.store(advertised.get(leader).id());
         List<Change> heard = new CopyOnWriteArrayList<>();
-        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
+        try (TcpProxy balancer = new TcpProxy(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(balancer.address()));
                 EntryReader reader = client.reader(cache, new NearBounds(100, Duration.ofSeconds(1)));
                 CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
@@ -240,9 +241,9 @@ class MappedPortIT {
     @Test
     void aRequestForProgressReachesTheBackendOfItsStream() throws Exception {
         List<Response> heard = new CopyOnWriteArrayList<>();
-        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
-                MemberChannels channels = new MemberChannels(
-                        TcpForwarder.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
+        try (TcpProxy balancer = new TcpProxy(listening.get(follower));
+                MemberChannels channels =
+                        new MemberChannels(TcpProxy.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
             ResponseStream stream = channels.subscribe(
                     balancer.address(),
                     new Request.Subscribe(cache),
@@ -266,19 +267,19 @@ class MappedPortIT {
     void aClientLeavesAPartitionedBackend() throws Exception {
         List<Member> ports = LocalCluster.freeMembers("a", "b", "c", "la", "lb", "lc");
         List<Member> members = ports.subList(0, 3);
-        try (TcpForwarder a = new TcpForwarder(ports.get(0).port(), ports.get(3));
-                TcpForwarder b = new TcpForwarder(ports.get(1).port(), ports.get(4));
-                TcpForwarder c = new TcpForwarder(ports.get(2).port(), ports.get(5));
+        try (TcpProxy a = new TcpProxy(ports.get(0).port(), ports.get(3));
+                TcpProxy b = new TcpProxy(ports.get(1).port(), ports.get(4));
+                TcpProxy c = new TcpProxy(ports.get(2).port(), ports.get(5));
                 LocalCluster own = LocalCluster.start(
                         members,
                         settings -> listeningAt(
                                 settings,
                                 ports.get(3 + members.indexOf(settings.cluster().self()))))) {
-            List<TcpForwarder> firewalls = List.of(a, b, c);
-            firewalls.forEach(TcpForwarder::blockClients);
+            List<TcpProxy> firewalls = List.of(a, b, c);
+            firewalls.forEach(TcpProxy::blockClients);
             int leading = members.stream().map(Member::id).toList().indexOf(own.leader());
             int isolated = (leading + 1) % 3;
-            try (TcpForwarder balancer = new TcpForwarder(ports.get(3 + isolated));
+            try (TcpProxy balancer = new TcpProxy(ports.get(3 + isolated));
                     ClientStore client = ClientStore.connect(settings(balancer.address()))) {
                 long created = TextCache.create(client);
                 List<Change> heard = new CopyOnWriteArrayList<>();

@@ -22,22 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeartbeatIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
 
-    private final List<SlowProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
 
     private LocalCluster startBehindProxies(boolean hasTls) throws IOException {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         for (int i = 0; i < 3; i++) {
-            proxies.add(SlowProxy.forMember(ports, i));
+            proxies.add(TcpProxy.forMember(ports, i));
         }
         return LocalCluster.start(
                 ports.subList(0, 3),
-                settings -> SlowProxy.behindProxy(
+                settings -> TcpProxy.behindProxy(
                         hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings, ports));
     }
 
     @AfterEach
     void closeProxies() throws IOException {
-        for (SlowProxy proxy : proxies) {
+        for (TcpProxy proxy : proxies) {
             proxy.close();
         }
     }
@@ -59,7 +59,7 @@ class HeartbeatIT {
             TextCache.put(leader, cache, "k", "x".repeat(3_000_000));
 
             assertThat(leader.admin().status().term()).isEqualTo(term);
-            assertThat(proxies).extracting(SlowProxy::bytesDuringDelay).allMatch(bytes -> bytes < 100_000);
+            assertThat(proxies).extracting(TcpProxy::bytesDuringDelay).allMatch(bytes -> bytes < 100_000);
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .hasSize(3_000_000);
         }

@@ -8,8 +8,8 @@ import java.util.List;
 /** The addresses of one server behind a proxy that a test can take away. */
 public final class InterruptibleServer implements AutoCloseable {
     private final List<Member> addresses = LocalCluster.freeMembers("proxy", "server");
-    private final SlowProxy proxy =
-            new SlowProxy(addresses.get(0).port(), addresses.get(1).port());
+    private final TcpProxy proxy =
+            TcpProxy.throttled(addresses.get(0).port(), addresses.get(1).port());
 
     public InterruptibleServer() throws IOException {}
 

@@ -48,13 +48,13 @@ class LinkCompressionIT {
     @EnumSource(names = {"LZ4", "ZSTD"})
     void writesAreReplicatedInFewerBytes(Compression how) throws Exception {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
-        try (SlowProxy one = SlowProxy.forMember(ports, 0);
-                SlowProxy two = SlowProxy.forMember(ports, 1);
-                SlowProxy three = SlowProxy.forMember(ports, 2);
+        try (TcpProxy one = TcpProxy.forMember(ports, 0);
+                TcpProxy two = TcpProxy.forMember(ports, 1);
+                TcpProxy three = TcpProxy.forMember(ports, 2);
                 LocalCluster cluster = LocalCluster.start(
                         ports.subList(0, 3),
                         settings -> RecordCopier.with(
-                                SlowProxy.behindProxy(settings, ports), Map.of("linkCompression", how)))) {
+                                TcpProxy.behindProxy(settings, ports), Map.of("linkCompression", how)))) {
             long cache = TextCache.create(cluster.follower());
             List<MemberStore> all = List.of(cluster.store("m1"), cluster.store("m2"), cluster.store("m3"));
             for (int i = 0; i < 120; i++) {

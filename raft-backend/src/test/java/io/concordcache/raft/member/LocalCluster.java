@@ -8,24 +8,33 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A cluster in this JVM, on loopback ports, with a directory for each member. */
+/**
+ * A cluster in this JVM, on loopback ports, with a directory for each member. It starts the members as stores. A test whose members
+ * are cache managers or applications opens them with {@link #openMembers} or {@link #properties}.
+ */
 public final class LocalCluster implements AutoCloseable {
     private final Path parent;
     private final UnaryOperator<MemberSettings> adapt;
@@ -38,6 +47,11 @@ public final class LocalCluster implements AutoCloseable {
         this.members = members;
     }
 
+    /** Returns a cluster of which no member runs yet. */
+    public static LocalCluster stopped(int count) throws IOException {
+        return new LocalCluster(freeMembers(count), settings -> settings);
+    }
+
     public static LocalCluster start(int count) throws IOException {
         return start(count, settings -> settings);
     }
@@ -47,10 +61,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     static LocalCluster start(int count, UnaryOperator<MemberSettings> adapt) throws IOException {
-        return start(
-                freeMembers(
-                        IntStream.rangeClosed(1, count).mapToObj(i -> "m" + i).toArray(String[]::new)),
-                adapt);
+        return start(freeMembers(count), adapt);
     }
 
     public static LocalCluster start(List<Member> members, UnaryOperator<MemberSettings> adapt) throws IOException {
@@ -60,11 +71,51 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     void startAll() {
-        CompletableFuture.allOf(members.stream()
-                        .map(member ->
-                                CompletableFuture.runAsync(() -> startMember(member), task -> new Thread(task).start()))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
+        together(members, this::startMember);
+    }
+
+    /**
+     * Opens all members from their URIs. The caller closes them.
+     *
+     * @param settings returns a member's further settings, as a URI query
+     */
+    public static <T> List<T> openMembers(
+            List<Member> members, Function<Member, String> settings, Function<URI, T> opener) {
+        return together(members, member -> opener.apply(memberUri(members, member, settings.apply(member))));
+    }
+
+    /** The same for members that are named by their addresses, and have equal settings. */
+    public static <T> List<T> openMembers(List<String> addresses, String settings, Function<URI, T> opener) {
+        return openMembers(addresses.stream().map(Member::parse).toList(), member -> settings, opener);
+    }
+
+    public static URI memberUri(List<Member> members, Member self, String settings) {
+        return URI.create("concord:local?members=" + memberList(members) + "&member=" + self.id()
+                + (settings.isEmpty() ? "" : "&" + settings));
+    }
+
+    /** Returns the value of the setting {@code members}. */
+    public static String memberList(List<Member> members) {
+        return members.stream().map(Member::toString).collect(Collectors.joining(","));
+    }
+
+    /** Returns the value of the setting {@code servers}. */
+    public static String serverList(List<Member> members) {
+        return members.stream().map(Member::address).collect(Collectors.joining(","));
+    }
+
+    /** Applies the function to all items at once, because starting members wait for each other. */
+    public static <T, R> List<R> together(List<T> items, Function<T, R> function) {
+        List<CompletableFuture<R>> calls = items.stream()
+                .map(item -> inBackground(() -> function.apply(item)))
+                .toList();
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).join();
+        return calls.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Uses a new thread, because the common pool may have fewer threads than a cluster has members. */
+    public static <R> CompletableFuture<R> inBackground(Supplier<R> call) {
+        return CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
     }
 
     /** Starts three members with TLS, each on its own address, which its certificate names. */
@@ -85,6 +136,13 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the members m1, m2, … with free ports. */
+    public static List<Member> freeMembers(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> Member.parse("m" + i + "=" + FreePorts.address()))
+                .toList();
+    }
+
     /** Returns members with free ports. */
     public static List<Member> freeMembers(String... ids) throws IOException {
         List<Member> found = new ArrayList<>();
@@ -96,7 +154,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns a member with a free port on this host. */
     static Member freeMember(String id, String host) throws IOException {
-        return new Member(id, host, FreePorts.next(InetAddress.getByName(host)));
+        return new Member(id, host, FreePorts.port(InetAddress.getByName(host)));
     }
 
     public List<Member> members() {
@@ -112,6 +170,15 @@ public final class LocalCluster implements AutoCloseable {
                 joining ? Stream.concat(members.stream(), Stream.of(member)).toList() : members;
         return adapt.apply(MemberSettings.member(
                 Durability.DISK, directory(member.id()), new ClusterSettings(member, list, joining)));
+    }
+
+    /** Returns the settings, as {@code key=value}, with which an application runs this member itself. */
+    public List<String> properties(Member member) {
+        return List.of(
+                "members=" + memberList(members),
+                "member=" + member.id(),
+                "durability=disk",
+                "directory=" + directory(member.id()));
     }
 
     public MemberStore startMember(Member member) {
@@ -171,13 +238,34 @@ public final class LocalCluster implements AutoCloseable {
                 .getValue();
     }
 
+    /** Stops the leader last; it would otherwise wait for a transfer of leadership to a member that is stopping. */
     @Override
     public void close() {
-        List.copyOf(running.values()).parallelStream().forEach(MemberStore::close);
+        Map<Boolean, List<MemberStore>> byLeading =
+                stores().stream().collect(Collectors.partitioningBy(LocalCluster::isLeader));
+        byLeading.get(false).parallelStream().forEach(MemberStore::close);
+        byLeading.get(true).forEach(MemberStore::close);
+        wipe();
+    }
+
+    private static boolean isLeader(MemberStore store) {
         try {
-            Disks.delete(parent);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return store.current().isLeader();
+        } catch (StoreUnavailableException e) {
+            return false;
+        }
+    }
+
+    /** Deletes the data of all members, which must be stopped. Retries, because a member may still be rolling its log. */
+    public void wipe() {
+        for (int attempt = 1; Files.exists(parent); attempt++) {
+            try {
+                Disks.delete(parent);
+            } catch (IOException e) {
+                if (attempt >= 3) {
+                    throw new UncheckedIOException(e);
+                }
+            }
         }
     }
 }

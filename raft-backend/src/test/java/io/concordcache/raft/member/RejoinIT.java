@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RejoinIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final List<SlowProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private List<Member> ports;
     private LocalCluster cluster;
@@ -46,9 +46,9 @@ class RejoinIT {
     void loseAMemberAndHoldVoteConnections() throws IOException {
         ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         for (int i = 0; i < 3; i++) {
-            proxies.add(SlowProxy.forMember(ports, i));
+            proxies.add(TcpProxy.forMember(ports, i));
         }
-        cluster = LocalCluster.start(ports.subList(0, 3), settings -> SlowProxy.behindProxy(settings, ports));
+        cluster = LocalCluster.start(ports.subList(0, 3), settings -> TcpProxy.behindProxy(settings, ports));
         cluster.stop("m3");
         Disks.delete(cluster.directory("m3"));
         var unused = TextCache.create(cluster.store("m1"));
@@ -59,7 +59,7 @@ class RejoinIT {
     void close() throws IOException {
         release.complete(null);
         cluster.close();
-        for (SlowProxy proxy : proxies) {
+        for (TcpProxy proxy : proxies) {
             proxy.close();
         }
     }
@@ -70,7 +70,7 @@ class RejoinIT {
                 () -> cluster.startMember(ports.get(2)), task -> new Thread(task).start());
 
         try {
-            await().atMost(PATIENCE).until(() -> proxies.stream().limit(2).allMatch(SlowProxy::hasHeldAConnection));
+            await().atMost(PATIENCE).until(() -> proxies.stream().limit(2).allMatch(TcpProxy::hasHeldAConnection));
             await().during(Duration.ofSeconds(4)).until(() -> !start.isDone());
         } finally {
             release.complete(null);

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +112,7 @@ class NodeRegistryTest {
     @ValueSource(strings = {"concord:local", "concord:classpath:members.yaml"})
     void membersOfOneUriStartTogether(String text) throws Exception {
         URI uri = URI.create(text);
-        List<String> addresses = freeAddresses(3);
+        List<String> addresses = FreePorts.addresses(3);
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<NodeRegistry.Node>> starting = new ArrayList<>();
         for (String address : addresses) {
@@ -134,17 +133,6 @@ class NodeRegistryTest {
             threads.shutdownNow();
             nodes.forEach(NodeRegistry.Node::close);
         }
-    }
-
-    private static List<String> freeAddresses(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().map(each -> "127.0.0.1:" + each.getLocalPort()).toList();
     }
 
     /** Only one store can hold the directory, so an open must share the store or wait for it to close. */

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.client.TcpForwarder;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -41,8 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RelayTest {
     private static ShardedCluster cluster;
-    private static TcpForwarder firewall;
-    private static TcpForwarder mapped;
+    private static TcpProxy firewall;
+    private static TcpProxy mapped;
     private static Bytes ofB;
 
     private TestCache cache;
@@ -60,8 +60,8 @@ class RelayTest {
                                         "listen",
                                         InetSocketAddress.createUnresolved(listening.host(), listening.port()))));
         List<Member> b = cluster.startGroup("b").members();
-        firewall = new TcpForwarder(b.get(0).port(), listening);
-        mapped = new TcpForwarder(cluster.group("home").members().get(0));
+        firewall = new TcpProxy(b.get(0).port(), listening);
+        mapped = new TcpProxy(cluster.group("home").members().get(0));
         cluster.admin().add("b", b);
         cluster.awaitBalanced();
         TestCache.create(cluster.connect()).putAll();
@@ -77,7 +77,7 @@ class RelayTest {
     }
 
     private static ClientSettings settings() {
-        return ClientSettings.of(TcpForwarder.CLIENT_CLUSTER, List.of(mapped.address()));
+        return ClientSettings.of(TcpProxy.CLIENT_CLUSTER, List.of(mapped.address()));
     }
 
     @BeforeEach

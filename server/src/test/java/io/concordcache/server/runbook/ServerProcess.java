@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.server.runbook.AdminPort.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;

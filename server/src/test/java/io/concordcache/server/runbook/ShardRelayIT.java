@@ -2,7 +2,8 @@ package io.concordcache.server.runbook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.client.TcpForwarder;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -19,9 +20,9 @@ import org.junit.jupiter.api.Test;
 class ShardRelayIT extends ClusterFixture {
     private static final int ENTRIES = 200;
 
-    private static Launcher.Result outside(TcpForwarder port, String line) {
-        return Launcher.run(List.of((line + " --timeout 15s --cluster-name " + TcpForwarder.CLIENT_CLUSTER
-                        + " --servers " + port.address().address())
+    private static Launcher.Result outside(TcpProxy port, String line) {
+        return Launcher.run(List.of((line + " --timeout 15s --cluster-name " + TcpProxy.CLIENT_CLUSTER + " --servers "
+                        + port.address().address())
                 .split(" ")));
     }
 
@@ -30,8 +31,8 @@ class ShardRelayIT extends ClusterFixture {
         String listening = FreePorts.address();
         ServerProcess home = define("a", Durability.DISK, "").get("a");
         ServerProcess b = define("b", Durability.DISK, "--listen " + listening).get("b");
-        try (TcpForwarder firewall = new TcpForwarder(Member.parse(b.address()).port(), Member.parse(listening));
-                TcpForwarder mapped = new TcpForwarder(Member.parse(home.address()))) {
+        try (TcpProxy firewall = new TcpProxy(Member.parse(b.address()).port(), Member.parse(listening));
+                TcpProxy mapped = new TcpProxy(Member.parse(home.address()))) {
             firewall.blockClients();
             ServerCluster.startAll(List.of(home, b));
             home.concord("shards add b " + b.address()).succeeded();

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.member.SlowProxy;
+import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -128,7 +129,7 @@ class StartsIT extends ClusterFixture {
         String listen = FreePorts.address();
         c.addOptions("--listen", listen);
 
-        try (SlowProxy link = new SlowProxy(port(c.address()), port(listen))) {
+        try (TcpProxy link = TcpProxy.throttled(port(c.address()), port(listen))) {
             c.start();
             await().atMost(Duration.ofSeconds(120)).until(() -> {
                 a.write("k0", value);

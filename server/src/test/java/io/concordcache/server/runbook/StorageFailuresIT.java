@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

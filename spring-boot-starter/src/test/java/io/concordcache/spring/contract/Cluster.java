@@ -5,39 +5,49 @@ import static io.concordcache.spring.contract.Waits.result;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Members with disks in this JVM, which a test stops and starts by index. An application may be member 0. */
-final class Cluster implements AutoCloseable {
+/** The members of a {@link LocalCluster} as cache managers, which a test stops and starts by index. An application may be member 0. */
+public final class Cluster implements AutoCloseable {
     /** Short, since tests wait for it to pass. It also bounds the start of a client. */
     static final String SHORT_TIMEOUT = "concord.operation-timeout=2s";
 
     private final String more;
-    private final Path directory;
+    private final LocalCluster cluster;
     private final List<Member> members;
     private final Map<Integer, CompletableFuture<ConcordCacheManager>> running = new HashMap<>();
 
     /** Starts no member. The settings, as {@code key=value}, are for those that {@link #start} starts. */
     Cluster(int size, String... settings) throws IOException {
         more = Arrays.stream(settings).map(each -> "&" + each).collect(Collectors.joining());
-        directory = Files.createTempDirectory("concord-spring-");
-        members = LocalCluster.freeMembers(
-                IntStream.range(0, size).mapToObj(i -> "m" + i).toArray(String[]::new));
+        cluster = LocalCluster.stopped(size);
+        members = cluster.members();
+    }
+
+    /** Starts the other members of three, and gives the test the application with the properties of a member or a client. */
+    public static void run(
+            StoreRole role, ApplicationContextRunner application, Consumer<ApplicationContextRunner> test)
+            throws IOException {
+        try (Cluster cluster = new Cluster(3)) {
+            List<String> properties = role == StoreRole.MEMBER
+                    ? cluster.start(1, 2).asMember()
+                    : cluster.start(0, 1, 2).awaitServing().asClient();
+            test.accept(application.withPropertyValues(properties.toArray(String[]::new)));
+        }
     }
 
     /** Returns at once, since members wait for each other. */
@@ -67,8 +77,8 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Deletes the data of all members, which must be stopped. */
-    void wipe() throws IOException {
-        Disks.delete(directory);
+    void wipe() {
+        cluster.wipe();
     }
 
     /** Waits until it serves. */
@@ -89,23 +99,17 @@ final class Cluster implements AutoCloseable {
 
     /** The properties of an application that is a client. */
     List<String> asClient(String... more) {
-        String servers = members.stream().map(Member::address).collect(Collectors.joining(","));
-        return Stream.concat(Stream.of("concord.servers=" + servers), Stream.of(more))
+        return Stream.concat(Stream.of("concord.servers=" + LocalCluster.serverList(members)), Stream.of(more))
                 .toList();
     }
 
     private List<String> settings(int index) {
-        String name = members.get(index).name();
-        return List.of(
-                "members=" + members.stream().map(Member::toString).collect(Collectors.joining(",")),
-                "member=" + name,
-                "durability=disk",
-                "directory=" + directory.resolve(name));
+        return cluster.properties(members.get(index));
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         stop(running.keySet().stream().mapToInt(Integer::intValue).toArray());
-        wipe();
+        cluster.close();
     }
 }

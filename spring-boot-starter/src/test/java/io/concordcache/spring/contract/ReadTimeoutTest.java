@@ -3,7 +3,7 @@ package io.concordcache.spring.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.SlowProxy;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -25,7 +25,7 @@ class ReadTimeoutTest {
         InetSocketAddress listen =
                 new InetSocketAddress(server.host(), ports.get(1).port());
         CompletableFuture<Void> resumed = new CompletableFuture<>();
-        try (SlowProxy proxy = new SlowProxy(server.port(), listen.getPort());
+        try (TcpProxy proxy = TcpProxy.throttled(server.port(), listen.getPort());
                 LocalCluster cluster = LocalCluster.start(
                         List.of(server), settings -> RecordCopier.with(settings, Map.of("listen", listen)));
                 Application client = new Application(List.of(

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientCounters;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientSessionsTest extends ClusterSessionsContract {
     ClientSessionsTest() {
-        super(SmallStores.Role.CLIENT);
+        super(StoreRole.CLIENT);
     }
 
     @Test

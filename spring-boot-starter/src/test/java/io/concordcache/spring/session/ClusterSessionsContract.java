@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,10 +27,10 @@ import org.springframework.session.events.SessionExpiredEvent;
 abstract class ClusterSessionsContract extends SessionRepositoryContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final SmallStores.Role role;
+    private final StoreRole role;
     private SmallStores stores;
 
-    ClusterSessionsContract(SmallStores.Role role) {
+    ClusterSessionsContract(StoreRole role) {
         this.role = role;
     }
 

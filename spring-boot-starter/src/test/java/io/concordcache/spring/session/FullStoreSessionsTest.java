@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.io.IOException;
@@ -25,13 +26,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FullStoreSessionsTest {
     @Test
     void onASingleNode() throws IOException {
-        inACluster(SmallStores.Role.SINGLE);
+        inACluster(StoreRole.SINGLE_NODE);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
-    void inACluster(SmallStores.Role role) throws IOException {
+    void inACluster(StoreRole role) throws IOException {
         try (SmallStores stores = new SmallStores(role)) {
             CacheStore store = stores.store();
             Ballast atStart = new Ballast(store).withoutReserve();

@@ -1,9 +1,9 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 
 class MemberSessionsTest extends ClusterSessionsContract {
     MemberSessionsTest() {
-        super(SmallStores.Role.MEMBER);
+        super(StoreRole.MEMBER);
     }
 }

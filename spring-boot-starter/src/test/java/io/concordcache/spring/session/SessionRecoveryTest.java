@@ -10,14 +10,13 @@ import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.spring.ConcordAutoConfiguration;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,18 +48,10 @@ class SessionRecoveryTest {
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final Set<String> created = ConcurrentHashMap.newKeySet();
-    private final String address = freeAddress();
+    private final String address = FreePorts.address();
 
     @TempDir
     Path directory;
-
-    SessionRecoveryTest() throws IOException {}
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
-    }
 
     @AfterEach
     void close() throws Exception {

@@ -1,11 +1,11 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.member.StoreRole;
 import org.junit.jupiter.api.Tag;
 
 @Tag("each-version")
 class SingleNodeSessionsTest extends ClusterSessionsContract {
     SingleNodeSessionsTest() {
-        super(SmallStores.Role.SINGLE);
+        super(StoreRole.SINGLE_NODE);
     }
 }

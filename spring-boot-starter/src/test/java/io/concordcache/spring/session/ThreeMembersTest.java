@@ -6,12 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -28,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterAll;
@@ -55,29 +50,16 @@ class ThreeMembersTest {
     private static final List<BlockingQueue<AbstractSessionEvent>> EVENTS = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        List<ServerSocket> free = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        String members = free.stream()
-                .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                .collect(Collectors.joining(","));
-        for (ServerSocket socket : free) {
-            socket.close();
-        }
-        List<CompletableFuture<CacheManager>> starts = free.stream()
-                .map(socket -> URI.create("concord:local?members=" + members + "&member=127.0.0.1:"
-                        + socket.getLocalPort() + "&durability=disk&directory="
-                        + directory.resolve("m" + socket.getLocalPort())))
-                .map(uri -> CompletableFuture.supplyAsync(
-                        () -> PROVIDER.getCacheManager(uri, null), task -> new Thread(task).start()))
-                .toList();
+    static void start(@TempDir Path directory) {
+        List<CacheManager> managers = LocalCluster.openMembers(
+                LocalCluster.freeMembers(3),
+                member -> "durability=disk&directory=" + directory.resolve(member.id()),
+                uri -> PROVIDER.getCacheManager(uri, null));
         ClassLoader loader = ThreeMembersTest.class.getClassLoader();
-        for (CompletableFuture<CacheManager> start : starts) {
+        for (CacheManager manager : managers) {
             BlockingQueue<AbstractSessionEvent> heard = new LinkedBlockingQueue<>();
             EVENTS.add(heard);
-            StoreHolder holder = start.orTimeout(60, TimeUnit.SECONDS).join().unwrap(StoreHolder.class);
+            StoreHolder holder = manager.unwrap(StoreHolder.class);
             ConcordSessionRepository instance = new ConcordSessionRepository(
                     holder::store,
                     new AttributeCodec(FilterMode.DEFAULT, List.of(), loader),

@@ -3,10 +3,11 @@ package io.concordcache.spring.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.Boot;
 import io.concordcache.spring.contract.StarterWarnings;
 import io.concordcache.transactions.AnnotatedMethods;
-import io.concordcache.transactions.StoreRole;
+import io.concordcache.transactions.StoreFixture;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -82,7 +83,7 @@ class MissingGuardsTest {
     }
 
     private ApplicationContextRunner application(StoreRole role, Class<?>... custom) throws IOException {
-        ConcordCacheManager store = role.start("limits.value=1MB", opened);
+        ConcordCacheManager store = StoreFixture.start(role, "limits.value=1MB", opened);
         store.createCache("prices", new MutableConfiguration<>());
         return Boot.with("TransactionAutoConfiguration")
                 .withAllowBeanDefinitionOverriding(true)

@@ -3,8 +3,9 @@ package io.concordcache.spring.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.Boot;
-import io.concordcache.transactions.StoreRole;
+import io.concordcache.transactions.StoreFixture;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
@@ -174,7 +175,7 @@ class ReturnedValuesTest {
                     .setProperty("hibernate.hbm2ddl.auto", "create")
                     .buildSessionFactory();
             opened.push(factory);
-            ConcordCacheManager store = role.start("limits.value=1MB", opened);
+            ConcordCacheManager store = StoreFixture.start(role, "limits.value=1MB", opened);
             store.createCache("prices", new MutableConfiguration<>());
             store.createCache("counters", new MutableConfiguration<>());
             AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ClearListeners;
 import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.Boot;
 import io.concordcache.transactions.AnnotatedMethods;
-import io.concordcache.transactions.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.transactions.StoreRole;
+import io.concordcache.raft.member.StoreRole;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.SlowProxy;
+import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.URI;
@@ -34,13 +34,13 @@ import reactor.core.publisher.Mono;
 @Tag("each-version")
 class ClientTest extends AsyncMethodsContract {
     private final ConcordCachingProvider server = new ConcordCachingProvider();
-    private final SlowProxy proxy;
+    private final TcpProxy proxy;
     private final Application application;
 
     ClientTest() throws IOException {
         List<Member> ports = LocalCluster.freeMembers("proxy", "server");
         String address = ports.get(0).address();
-        proxy = new SlowProxy(ports.get(0).port(), ports.get(1).port());
+        proxy = TcpProxy.throttled(ports.get(0).port(), ports.get(1).port());
         server.getCacheManager(
                 URI.create("concord:local?members=" + address + "&member=" + address + "&listen="
                         + ports.get(1).address()),

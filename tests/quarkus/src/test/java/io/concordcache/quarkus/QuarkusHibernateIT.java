@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class QuarkusHibernateIT {
     }
 
     private static String address() throws IOException {
-        return "127.0.0.1:" + QuarkusProcess.freePort();
+        return FreePorts.address();
     }
 
     private static CacheStore open(String uri) {

@@ -3,6 +3,7 @@ package io.concordcache.examples.jakarta;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.StoreHolder;
@@ -23,7 +24,7 @@ final class CacheServer {
     private CacheStore store;
 
     CacheServer(Path directory) throws IOException {
-        address = "127.0.0.1:" + Server.freePort();
+        address = FreePorts.address();
         uri = URI.create("concord:local?members=" + address + "&durability=disk&directory="
                 + directory.toUri().getRawPath());
         start();

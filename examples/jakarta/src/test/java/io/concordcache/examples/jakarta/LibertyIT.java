@@ -1,5 +1,6 @@
 package io.concordcache.examples.jakarta;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class LibertyIT extends WarContract {
         Path overrides = Files.createDirectories(configuration.resolve("configDropins/overrides"));
         Files.copy(Path.of("src", "test", "liberty", "environment.xml"), overrides.resolve("environment.xml"));
         Files.copy(war, configuration.resolve("apps/example.war"));
-        int port = Server.freePort();
+        int port = FreePorts.port();
         ProcessBuilder command = new ProcessBuilder(
                 home.resolve("bin/server").toString(),
                 "run",

@@ -2,6 +2,7 @@ package io.concordcache.examples.jakarta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ class PortableQuarkusIT extends ServerContract {
     Server start(Path directory, String properties) throws IOException {
         Files.writeString(
                 Files.createDirectory(directory.resolve("config")).resolve("application.properties"), properties);
-        int port = Server.freePort();
+        int port = FreePorts.port();
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Dquarkus.http.port=" + port,

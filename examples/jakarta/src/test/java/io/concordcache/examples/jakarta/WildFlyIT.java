@@ -1,5 +1,6 @@
 package io.concordcache.examples.jakarta;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -23,8 +24,8 @@ class WildFlyIT extends WarContract {
         configure(home.resolve("standalone/configuration"), directory.resolve("configuration"), jdbcUrl);
         Files.copy(
                 war, Files.createDirectories(directory.resolve("deployments")).resolve("example.war"));
-        int port = Server.freePort();
-        int management = Server.freePort();
+        int port = FreePorts.port();
+        int management = FreePorts.port();
         ProcessBuilder command = new ProcessBuilder(
                 home.resolve("bin/standalone.sh").toString(),
                 "-c",
@@ -33,9 +34,9 @@ class WildFlyIT extends WarContract {
                 "-Djboss.bind.address=127.0.0.1",
                 "-Djboss.bind.address.management=127.0.0.1",
                 "-Djboss.http.port=" + port,
-                "-Djboss.https.port=" + Server.freePort(),
+                "-Djboss.https.port=" + FreePorts.port(),
                 "-Djboss.management.http.port=" + management,
-                "-Djboss.management.https.port=" + Server.freePort());
+                "-Djboss.management.https.port=" + FreePorts.port());
         command.environment().put("LAUNCH_JBOSS_IN_BACKGROUND", "true");
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         command.environment().put("JAVA_OPTS", Server.JVM_OPTIONS + " -Djava.net.preferIPv4Stack=true");

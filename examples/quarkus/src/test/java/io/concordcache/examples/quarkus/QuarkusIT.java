@@ -3,9 +3,8 @@ package io.concordcache.examples.quarkus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,19 +56,13 @@ class QuarkusIT {
 
     @BeforeAll
     static void start() throws IOException {
-        String store = "127.0.0.1:" + freePort();
+        String store = FreePorts.address();
         member = launch("member", "-Dconcord.members=" + store, "q/health/ready");
         client = launch("client", "-Dconcord.servers=" + store, "offers");
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     private static Instance launch(String name, String role, String probe) throws IOException {
-        int port = freePort();
+        int port = FreePorts.port();
         Path log = Path.of("target", "quarkus-" + name + ".log");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

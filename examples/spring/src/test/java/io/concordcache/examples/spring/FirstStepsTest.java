@@ -2,11 +2,10 @@ package io.concordcache.examples.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +31,8 @@ class FirstStepsTest {
 
     private final List<String> said = new ArrayList<>();
 
-    private final List<String> free = freePorts();
-
-    FirstStepsTest() throws IOException {}
+    private final List<String> free =
+            FreePorts.ports(PORTS.size()).stream().map(String::valueOf).toList();
 
     /** Returns the commands that a reader would type, except for the build, which has already run. */
     private List<String> typed(String manual, Path directory) {
@@ -64,23 +62,6 @@ class FirstStepsTest {
                 .findFirst()
                 .orElseThrow()
                 .group();
-    }
-
-    private static List<String> freePorts() throws IOException {
-        List<ServerSocket> open = new ArrayList<>();
-        List<String> free = new ArrayList<>();
-        try {
-            for (int i = 0; i < PORTS.size(); i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                open.add(socket);
-                free.add(String.valueOf(socket.getLocalPort()));
-            }
-        } finally {
-            for (ServerSocket socket : open) {
-                socket.close();
-            }
-        }
-        return free;
     }
 
     /** Reads the output of the shell and its children until the given number of lines have matched. */

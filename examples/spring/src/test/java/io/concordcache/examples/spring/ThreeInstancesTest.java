@@ -2,6 +2,7 @@ package io.concordcache.examples.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -105,7 +106,7 @@ class ThreeInstancesTest {
             execute(database, "create table country (code varchar(255) primary key, name varchar(255))");
             execute(database, "insert into country values ('fr', 'France'), ('de', 'Germany')");
             Path jar = ExecutableJar.of(Application.class, directory);
-            List<Integer> ports = Members.freePorts();
+            List<Integer> ports = FreePorts.ports(3);
             for (int port : ports) {
                 instances.add(Instance.start(
                         jar,

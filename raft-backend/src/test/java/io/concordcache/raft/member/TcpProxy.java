@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,10 +22,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Forwards connections between two ports of the loopback address, each at 1.5 MB a second at most. */
-public final class SlowProxy implements AutoCloseable {
-    private static final int BYTES_PER_MILLI = 1500;
+/**
+ * Forwards connections from a loopback port to a member. It acts as a mapped port, a load balancer ({@link #switchTo}), a firewall
+ * ({@link #blockClients}), or a link that is slow, paused or cut.
+ */
+public final class TcpProxy implements AutoCloseable {
+    /**
+     * The cluster name for clients. On loopback nothing else tells their connections from those of members; the proxy replaces it
+     * with the real name, which has the same length.
+     */
+    public static final String CLIENT_CLUSTER = "outside";
 
+    private final int bytesPerMilli;
     private final ServerSocket server = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicLong forwarded = new AtomicLong();
@@ -35,16 +44,33 @@ public final class SlowProxy implements AutoCloseable {
     private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(null);
     private volatile boolean hasHeld;
     private volatile boolean isCut;
+    private volatile boolean blocksClients;
+    private volatile Member backend;
 
-    public SlowProxy(int from, int to) throws IOException {
-        server.setReuseAddress(true);
-        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), from));
-        start(() -> accept(to));
+    public TcpProxy(Member backend) throws IOException {
+        this(FreePorts.port(), backend);
     }
 
-    /** Returns a proxy for one of three members. The list holds the members, followed by their listen addresses. */
-    static SlowProxy forMember(List<Member> ports, int number) throws IOException {
-        return new SlowProxy(ports.get(number).port(), ports.get(number + 3).port());
+    public TcpProxy(int port, Member backend) throws IOException {
+        this(port, backend, Integer.MAX_VALUE);
+    }
+
+    private TcpProxy(int port, Member backend, int bytesPerMilli) throws IOException {
+        this.backend = backend;
+        this.bytesPerMilli = bytesPerMilli;
+        server.setReuseAddress(true);
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        start(this::accept);
+    }
+
+    /** Returns a proxy between two loopback ports that limits each connection to 1.5 MB a second. */
+    public static TcpProxy throttled(int from, int to) throws IOException {
+        return new TcpProxy(from, Member.parse("127.0.0.1:" + to), 1500);
+    }
+
+    /** Returns a throttled proxy for one of three members. The list holds the members, followed by their listen addresses. */
+    static TcpProxy forMember(List<Member> ports, int number) throws IOException {
+        return throttled(ports.get(number).port(), ports.get(number + 3).port());
     }
 
     /** Makes a member listen behind its proxy; see {@link #forMember}. */
@@ -57,6 +83,25 @@ public final class SlowProxy implements AutoCloseable {
                         new InetSocketAddress(listen.host(), listen.port()),
                         "operationTimeout",
                         Duration.ofSeconds(30)));
+    }
+
+    /** Returns the address to give to a client. */
+    public Member address() {
+        return Member.parse("127.0.0.1:" + server.getLocalPort());
+    }
+
+    /** Applies to new connections. */
+    public void switchTo(Member next) {
+        backend = next;
+    }
+
+    /** Closes each connection that names {@link #CLIENT_CLUSTER}, before the backend sees a request. */
+    public void blockClients() {
+        blocksClients = true;
+    }
+
+    public void admitClients() {
+        blocksClients = false;
     }
 
     /** Returns the bytes forwarded so far, in both directions. */
@@ -86,7 +131,15 @@ public final class SlowProxy implements AutoCloseable {
 
     /** Forwards nothing until the future completes, so that the member appears paused. */
     public void pauseUntil(CompletableFuture<?> end) {
-        resumed = end;
+        resumed = end.copy();
+    }
+
+    public void pause() {
+        resumed = new CompletableFuture<>();
+    }
+
+    public void resume() {
+        resumed.complete(null);
     }
 
     boolean hasHeldAConnection() {
@@ -94,26 +147,26 @@ public final class SlowProxy implements AutoCloseable {
     }
 
     private static void start(Runnable task) {
-        Thread thread = new Thread(task, "slow-proxy");
+        Thread thread = new Thread(task, "tcp-proxy");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void accept(int to) {
+    private void accept() {
         try {
             while (true) {
                 Socket caller = acceptUnlessCut();
                 sockets.add(caller);
-                start(() -> serve(caller, to));
+                start(() -> serve(caller, backend));
             }
         } catch (IOException e) {
             // closed
         }
     }
 
-    private void serve(Socket caller, int to) {
+    private void serve(Socket caller, Member to) {
         try (caller;
-                Socket callee = new Socket(InetAddress.getLoopbackAddress(), to)) {
+                Socket callee = new Socket(to.host(), to.port())) {
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
             byte[] preface = caller.getInputStream().readNBytes(RawPeer.MAGIC.length);
@@ -146,9 +199,14 @@ public final class SlowProxy implements AutoCloseable {
         try (to) {
             for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
                 resumed.join();
+                String text = new String(buffer, 0, read, StandardCharsets.ISO_8859_1);
+                if (blocksClients && text.contains(CLIENT_CLUSTER)) {
+                    return;
+                }
                 forwarded.addAndGet(read);
-                to.getOutputStream().write(buffer, 0, read);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(read / BYTES_PER_MILLI));
+                to.getOutputStream()
+                        .write(text.replace(CLIENT_CLUSTER, "concord").getBytes(StandardCharsets.ISO_8859_1));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(read / bytesPerMilli));
             }
         } catch (IOException e) {
             // either side has closed
@@ -165,12 +223,18 @@ public final class SlowProxy implements AutoCloseable {
         }
     }
 
+    /** Closes the open connections, but not those that replace them. */
+    public void dropConnections() throws IOException {
+        for (Socket socket : List.copyOf(sockets)) {
+            sockets.remove(socket);
+            socket.close();
+        }
+    }
+
     /** Closes all connections, and each new one while the action runs. Keeps the port. */
     void cutDuring(Runnable action) throws IOException {
         isCut = true;
-        for (Socket socket : sockets) {
-            socket.close();
-        }
+        dropConnections();
         action.run();
         isCut = false;
     }
@@ -178,8 +242,7 @@ public final class SlowProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         server.close();
-        for (Socket socket : sockets) {
-            socket.close();
-        }
+        dropConnections();
+        resume();
     }
 }

@@ -3,33 +3,32 @@ package io.concordcache.transactions;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.ShardedCluster;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Deque;
 import java.util.List;
-import java.util.stream.Collectors;
 
-/** The relation of an application to its store. */
-public enum StoreRole {
-    SINGLE_NODE,
-    MEMBER,
-    CLIENT,
-    PARTITIONED,
-    LEVEL_2;
+/** Starts the store for a test of the transaction rules. Only the application gets the settings, and a client has one server per shard. */
+public final class StoreFixture {
+    private StoreFixture() {}
 
     /** Starts a store, and adds what stops it to the front of {@code opened}. The settings are a URI query. */
-    public ConcordCacheManager start(String settings, Deque<AutoCloseable> opened) throws IOException {
+    public static ConcordCacheManager start(StoreRole role, String settings, Deque<AutoCloseable> opened)
+            throws IOException {
         ConcordCachingProvider provider = new ConcordCachingProvider();
-        String uri = switch (this) {
+        String uri = switch (role) {
             case SINGLE_NODE -> "concord:local?durability=memory";
             case LEVEL_2 -> "concord:local?feature-level=2";
             case MEMBER -> startTwoMembers(provider);
             case CLIENT, PARTITIONED -> {
-                ShardedCluster cluster = this == CLIENT ? ShardedCluster.start() : ShardedCluster.start("b", "c");
+                ShardedCluster cluster =
+                        role == StoreRole.CLIENT ? ShardedCluster.start() : ShardedCluster.start("b", "c");
                 opened.push(cluster);
                 yield "concord://" + cluster.group("home").members().get(0).address() + "?caches.default.partitioned="
-                        + (this == PARTITIONED);
+                        + (role == StoreRole.PARTITIONED);
             }
         };
         opened.push(provider);
@@ -37,13 +36,11 @@ public enum StoreRole {
     }
 
     /** Returns the URI of the third. */
-    private static String startTwoMembers(ConcordCachingProvider provider) throws IOException {
-        String prefix = LocalCluster.freeMembers("a", "b", "c").stream()
-                .map(Object::toString)
-                .collect(Collectors.joining(",", "concord:local?members=", "&member="));
-        for (String name : List.of("a", "b")) {
-            new Thread(() -> provider.getCacheManager(URI.create(prefix + name), null)).start();
+    private static String startTwoMembers(ConcordCachingProvider provider) {
+        List<Member> members = LocalCluster.freeMembers(3);
+        for (Member member : members.subList(0, 2)) {
+            new Thread(() -> provider.getCacheManager(LocalCluster.memberUri(members, member, ""), null)).start();
         }
-        return prefix + "c";
+        return LocalCluster.memberUri(members, members.get(2), "").toString();
     }
 }
