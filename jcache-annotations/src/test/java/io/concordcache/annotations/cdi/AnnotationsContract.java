@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Test;
 
 /** The behaviour that JSR-107 specifies for the annotations, tested in every container. */
 abstract class AnnotationsContract {
+    static final List<String> RARELY_USED_CACHES =
+            List.of("other", "numbers", "results", "failures", "resolved", "resolved-failures");
+
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final List<SeContainer> started = new ArrayList<>();
@@ -43,7 +46,7 @@ abstract class AnnotationsContract {
 
     abstract Container container();
 
-    /** A manager without caches, for one test. */
+    /** A manager for one test. It has no entries, and no caches other than {@link #RARELY_USED_CACHES}. */
     CacheManager openManager() {
         return Managers.fresh();
     }
@@ -56,10 +59,12 @@ abstract class AnnotationsContract {
     void openCaches() {
         manager = openManager();
         shop = manager.createCache("shop", new MutableConfiguration<>());
-        other = manager.createCache("other", new MutableConfiguration<>());
-        for (String name : List.of("numbers", "results", "failures", "resolved", "resolved-failures")) {
-            manager.createCache(name, new MutableConfiguration<>());
+        for (String name : RARELY_USED_CACHES) {
+            if (manager.getCache(name) == null) {
+                manager.createCache(name, new MutableConfiguration<>());
+            }
         }
+        other = manager.getCache("other");
         Managers.use(manager);
     }
 

@@ -18,6 +18,17 @@ class PartitionedAnnotationsTest extends ConcordAnnotationsContract {
         return provider.getCacheManager(URI.create("concord://" + home + "?caches.default.partitioned=true"), null);
     }
 
+    /** Keeps the unused caches, because each new one is spread over the shards. */
+    @Override
+    void release(CacheManager used) {
+        for (String name : used.getCacheNames()) {
+            if (!RARELY_USED_CACHES.contains(name)
+                    || used.getCache(name).iterator().hasNext()) {
+                used.destroyCache(name);
+            }
+        }
+    }
+
     @AfterAll
     void stopCluster() {
         cluster.close();
