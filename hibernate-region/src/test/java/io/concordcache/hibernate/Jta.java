@@ -91,7 +91,7 @@ public final class Jta {
         }
     }
 
-    public static final class Connections implements ConnectionProvider {
+    public static final class Connections extends NonWrappingService implements ConnectionProvider {
         private static final long serialVersionUID = 1;
 
         private final transient XADataSource source;
@@ -171,16 +171,6 @@ public final class Jta {
         @Override
         public boolean supportsAggressiveRelease() {
             return true;
-        }
-
-        @Override
-        public boolean isUnwrappableAs(Class<?> type) {
-            return false;
-        }
-
-        @Override
-        public <T> T unwrap(Class<T> type) {
-            throw new UnsupportedOperationException();
         }
     }
 }

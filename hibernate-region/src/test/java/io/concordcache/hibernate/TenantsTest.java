@@ -48,7 +48,8 @@ class TenantsTest {
         }
     }
 
-    private static final class DatabaseOfTenant implements MultiTenantConnectionProvider<String> {
+    private static final class DatabaseOfTenant extends NonWrappingService
+            implements MultiTenantConnectionProvider<String> {
         private static final long serialVersionUID = 1;
 
         private final String name = UUID.randomUUID().toString();
@@ -76,16 +77,6 @@ class TenantsTest {
         @Override
         public boolean supportsAggressiveRelease() {
             return false;
-        }
-
-        @Override
-        public boolean isUnwrappableAs(Class<?> type) {
-            return false;
-        }
-
-        @Override
-        public <T> T unwrap(Class<T> type) {
-            throw new UnsupportedOperationException();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.isolation;
 
+import io.concordcache.hibernate.NonWrappingService;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.CallableStatement;
@@ -11,7 +12,7 @@ import java.util.concurrent.Callable;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 
 /** Connections on which one call fails, and can reach the database later. */
-final class FailingConnections implements ConnectionProvider {
+final class FailingConnections extends NonWrappingService implements ConnectionProvider {
     private static final long serialVersionUID = 1;
 
     /** What the driver does after the failure. */
@@ -93,15 +94,5 @@ final class FailingConnections implements ConnectionProvider {
     @Override
     public boolean supportsAggressiveRelease() {
         return false;
-    }
-
-    @Override
-    public boolean isUnwrappableAs(Class<?> type) {
-        return false;
-    }
-
-    @Override
-    public <T> T unwrap(Class<T> type) {
-        throw new UnsupportedOperationException();
     }
 }
