@@ -29,14 +29,18 @@ public final class Databases {
     }
 
     public SessionFactory open(Map<String, ?> settings, Class<?>... entities) {
-        return open(new StandardServiceRegistryBuilder().applySettings(ReadTimeoutExtension.settings()), settings, entities);
+        return open(
+                new StandardServiceRegistryBuilder().applySettings(ReadTimeoutExtension.settings()),
+                settings,
+                entities);
     }
 
     public SessionFactory open(ClassLoader loader, Map<String, ?> settings, Class<?>... entities) {
         return open(
                 new StandardServiceRegistryBuilder(new BootstrapServiceRegistryBuilder()
-                        .applyClassLoader(loader)
-                        .build()).applySettings(ReadTimeoutExtension.settings()),
+                                .applyClassLoader(loader)
+                                .build())
+                        .applySettings(ReadTimeoutExtension.settings()),
                 settings,
                 entities);
     }

@@ -47,7 +47,6 @@ class ClientHitsTest extends RolesFixture {
 
     /** The near cache remembers an absent key, so no read misses, and each round waits for a renewal. */
     @Test
-    @Tag("long")
     void leaseRenewalsAloneKeepHotKeys() {
         open(StoreRole.CLIENT, JCacheFixture.types().maxEntries(MAX_ENTRIES));
 

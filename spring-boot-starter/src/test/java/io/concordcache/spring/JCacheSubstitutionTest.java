@@ -252,7 +252,8 @@ class JCacheSubstitutionTest {
     @Test
     void anEmbeddedMemberSeesAClientsCommits() throws IOException {
         String address = FreePorts.address();
-        ApplicationContextRunner application = singleNode().withPropertyValues(LEFTOVER).withPropertyValues(Customers.NO_READ_TIMEOUT);
+        ApplicationContextRunner application =
+                singleNode().withPropertyValues(LEFTOVER).withPropertyValues(Customers.NO_READ_TIMEOUT);
         assertFresh(
                 application.withPropertyValues("concord.members=" + address),
                 application.withPropertyValues("concord.servers=" + address, "concord.hibernate.enabled=true"));
