@@ -55,6 +55,7 @@ public final class LocalShards implements AutoCloseable {
             "memory",
             "outage",
             "fatalError",
+            "roleClears",
             "sqlChanges",
             "rollbacks");
 

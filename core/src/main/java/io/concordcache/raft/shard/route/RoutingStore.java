@@ -72,6 +72,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     private static final int VANISHED_CACHES = 32;
 
     private final CacheStore home;
+    private final StoreInstruments instruments;
     private final ShardConnector connector;
     private final ShardDirectory directory;
     private final LoadStampHistory stamps;
@@ -82,6 +83,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     /** @param home is closed with this store */
     public RoutingStore(CacheStore home, ShardConnector connector) {
         this.home = home;
+        this.instruments = StoreInstruments.of(home);
         this.connector = connector;
         directory = new ShardDirectory(home, connector);
         stamps = new LoadStampHistory(directory);
@@ -560,7 +562,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
 
     @Override
     public StoreInstruments instruments() {
-        return StoreInstruments.of(home);
+        return instruments;
     }
 
     @Override
