@@ -100,6 +100,16 @@ class RunAllScriptTest {
     }
 
     @Test
+    void anotherSeedDoesNotHideTheFailedStepOfARotation() throws Exception {
+        steps("a - true", "[rotate]", "b - true", "c - echo $TEST_SEED >>ran; false");
+        start("--seed", "3").exitsWith(1);
+        start("--seed", "2", "a").exitsWith(0);
+        start("--resume").exitsWith(1);
+        assertThat(ran()).containsExactly("3", "3");
+        assertThat(start("--resume", "--seed", "2").exitsWith(1)).contains("2 passed, 1 failed");
+    }
+
+    @Test
     void aBadSeedIsRefused() throws Exception {
         steps("a - true");
 
