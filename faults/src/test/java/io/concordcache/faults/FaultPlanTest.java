@@ -36,6 +36,17 @@ class FaultPlanTest {
                 .isEqualTo(IntStream.rangeClosed(1, faults.size()).boxed().toList());
     }
 
+    /** A new kind of fault changes the order; choose another seed then. */
+    @Test
+    void theRunOfTheGateKillsPausesAndPartitionsTheLeader() {
+        RunMode mode = RunMode.QUICK;
+        FaultPlan plan =
+                new FaultPlan(FaultRunIT.FIXED_SEED, mode.kinds(), mode.longestMillis(), mode.longestStopMillis());
+        assertThat(Stream.generate(plan::next).limit(mode.enough().faults() / 4))
+                .extracting(Fault::kind)
+                .contains(Fault.Kind.KILL_LEADER, Fault.Kind.STOP_LEADER, Fault.Kind.CUT_LEADER, Fault.Kind.KILL_ALL);
+    }
+
     @Test
     void onlyPausesAreOccasionallyLong() {
         List<Fault> faults = faults(1, 4_000);

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Timeout;
 @Tag("system")
 @Tag("exclusive")
 class FaultRunIT {
+    /** Chosen for its first faults, which {@link FaultPlanTest} checks. */
+    static final long FIXED_SEED = 595;
+
     private static final int RATE = 2_400;
     /** Longer than the command's limit, because other modules are tested concurrently. */
     private static final long MOST_SECONDS = 1_500;
@@ -22,7 +25,7 @@ class FaultRunIT {
     @Test
     @Timeout(2_400)
     void historiesStayConsistentUnderFaults() throws Exception {
-        long seed = Seeds.of("faults.seed", 1);
+        long seed = Seeds.of("faults.seed", FIXED_SEED);
         FaultRun.Amount quick = RunMode.QUICK.enough();
         FaultRun.Amount quarter = new FaultRun.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);
         FaultRun.Amount amount = SECONDS == null ? quarter : FaultRun.Amount.ofSeconds(SECONDS);

@@ -24,7 +24,7 @@ final class Main {
     private static final long CANARY_SECONDS = 120;
     private static final long CONTROL_SECONDS = 10;
     private static final int LISTENER_FAULTS = 20;
-    private static final int MAX_LISTENER_FAULTS = 100_000;
+    private static final int MAX_FAULTS = 100_000;
     /** The share of the target rate that a run with listeners must reach. */
     private static final double MIN_RATE_SHARE = 0.9;
 
@@ -124,9 +124,10 @@ final class Main {
     }
 
     private void checkListenerOptions(String... args) {
-        if (faults != null && (!checksListeners || faults < 1 || faults > MAX_LISTENER_FAULTS)) {
+        boolean takesFaults = checksListeners || (mode == RunMode.CLIENTS && seconds == null);
+        if (faults != null && (!takesFaults || faults < 1 || faults > MAX_FAULTS)) {
             throw new IllegalArgumentException(
-                    "--faults needs --listeners, and a number from 1 to " + MAX_LISTENER_FAULTS);
+                    "--faults needs --listeners, or --clients without --seconds, and a number from 1 to " + MAX_FAULTS);
         }
         List<String> options = List.of("--listeners", "--faults", "--rate", "--seed", "--output");
         for (String word : args) {
@@ -134,6 +135,14 @@ final class Main {
                 throw new IllegalArgumentException(word + " is not an option of --listeners");
             }
         }
+    }
+
+    /** Applies {@code --faults}, with as many operations per fault. */
+    private FaultRun.Amount scaled(FaultRun.Amount amount) {
+        return faults == null
+                ? amount
+                : new FaultRun.Amount(
+                        amount.seconds(), faults.intValue(), amount.operations() * faults / amount.faults());
     }
 
     private void checkCanaryOptions() {
@@ -195,6 +204,9 @@ final class Main {
         boolean isAboutClients = sharded || mode == RunMode.CLIENTS;
         ReadLeaseOption leased =
                 lease != null ? lease : isAboutClients ? ReadLeaseOption.SHORT : ReadLeaseOption.of(ofSeed);
+        if (faults != null) {
+            repeat.append(" --faults ").append(faults);
+        }
         repeat.append(" --read-lease ").append(leased.text());
         if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part
@@ -221,7 +233,7 @@ final class Main {
     }
 
     private int parts() throws IOException {
-        FaultRun.Amount amount = seconds == null ? mode.part() : FaultRun.Amount.ofSeconds(seconds);
+        FaultRun.Amount amount = seconds == null ? scaled(mode.part()) : FaultRun.Amount.ofSeconds(seconds);
         List<Fault.Kind> of = kinds == null ? mode.kinds() : kinds;
         RunReport all = null;
         for (int part = 0; part < MOST_PARTS; part++) {
@@ -255,7 +267,7 @@ final class Main {
     }
 
     private boolean isEnough(RunReport report) {
-        return mode.enough()
+        return scaled(mode.enough())
                 .isReached(report.faults().size(), report.operations().all());
     }
 
@@ -285,8 +297,8 @@ final class Main {
         }
         if (seconds == null && kinds == null && !isEnough(report)) {
             System.out.println("INCOMPLETE: " + report.summary() + "; at least "
-                    + mode.enough().faults() + " faults and "
-                    + ReportText.count(mode.enough().operations()) + " operations are required; repeat with "
+                    + scaled(mode.enough()).faults() + " faults and "
+                    + ReportText.count(scaled(mode.enough()).operations()) + " operations are required; repeat with "
                     + report.repeat());
             return 1;
         }
