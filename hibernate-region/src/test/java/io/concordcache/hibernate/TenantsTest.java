@@ -22,9 +22,11 @@ import org.hibernate.annotations.TenantId;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests multi-tenancy with a database per tenant and with a discriminator column. */
+@Tag("each-version")
 class TenantsTest {
     private final LocalStore store = Stores.local(System::currentTimeMillis);
     private SessionFactory a;

@@ -287,6 +287,7 @@ class VerifyTest {
     }
 
     @Test
+    @Tag("each-version")
     void otherLoadersAndLayoutsHideNothing() {
         assertEachKindIsFound(
                 local,

@@ -380,6 +380,7 @@ class HibernateSetupTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("each-version")
     void hibernateJCacheGetsOneWarningThatNamesTheRegionFactory(boolean isClient) throws Exception {
         Map<String, String> jcache = isClient
                 ? Map.of(FACTORY, "jcache", "hibernate.javax.cache.uri", clientFile())

@@ -1,4 +1,4 @@
-/** The starter as applications see it, in Spring Boot 3.5 and 4: each test runs with both. */
+/** The starter as applications see it, in Spring Boot 4; tests with the tag {@code each-version} also run with 3.5. */
 @NullMarked
 package io.concordcache.spring;
 

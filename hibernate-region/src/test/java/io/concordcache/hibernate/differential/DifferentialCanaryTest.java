@@ -16,6 +16,7 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.local.LocalStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Makes the cache forget one thing about the mapping at a time. The comparison must notice, and shrink its finding. */
 @Tag("slow")
@@ -76,9 +78,15 @@ class DifferentialCanaryTest {
         assertThat(findDifference(canary, Map.of())).isPresent();
     }
 
-    @Test
-    void aFindingIsShrunk() throws ReflectiveOperationException {
-        assertThat(findDifference(Canary.INVERSE_ONE_TO_MANY, Map.of(), comparison -> {}))
+    static List<Canary> shrunkInThisRun() {
+        return Rotation.share(List.of(Canary.values()), 0, Canary.values().length);
+    }
+
+    @ParameterizedTest
+    @MethodSource("shrunkInThisRun")
+    @Tag("canary")
+    void aFindingIsShrunk(Canary canary) throws ReflectiveOperationException {
+        assertThat(findDifference(canary, Map.of(), comparison -> {}))
                 .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** With the cache, an application gets the same answers and stores the same rows as without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
+@WithoutReadTimeout
 abstract class DifferentialContract {
     private static final double MIN_HIT_RATIO = 0.1;
 

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
-import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -72,10 +70,8 @@ class InterleavedIT {
     @ParameterizedTest
     @MethodSource("postgresqlSetups")
     @Tag("long")
-    void eachMappingOnPostgresql(Setup setup, @TempDir Path directory) throws Exception {
-        try (PostgresqlServer server = new PostgresqlServer(directory)) {
-            runEachMapping(setup, postgresqlSetups(), server::createDatabase);
-        }
+    void eachMappingOnPostgresql(Setup setup) throws Exception {
+        runEachMapping(setup, postgresqlSetups(), SharedServers.takePostgresql()::createDatabase);
     }
 
     private static void runEachMapping(Setup setup, List<Setup> all, Supplier<String> databases) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.client.ClientStore;
@@ -14,28 +15,23 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One node is a member, and the other its client. Some writes bypass both. */
 @Tag("system")
 @Tag("sampled")
 class PostgresqlDifferentialTest extends DifferentialContract {
 
-    @TempDir
-    static Path directory;
-
     private PostgresqlServer server;
 
     @Override
     List<? extends CacheStore> startStores() throws IOException {
-        server = closeLater(new PostgresqlServer(directory));
+        server = SharedServers.takePostgresql();
         LocalCluster cluster = closeLater(LocalCluster.start(1));
         return List.of(
                 cluster.store("m1"), closeLater(ClientStore.connect(ClientSettings.of("concord", cluster.members()))));

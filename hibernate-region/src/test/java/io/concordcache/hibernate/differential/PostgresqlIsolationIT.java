@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.DatabaseServer;
-import io.concordcache.hibernate.stress.Database;
+import io.concordcache.hibernate.SharedServers;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
@@ -14,6 +14,6 @@ class PostgresqlIsolationIT extends IsolationContract {
 
     @Override
     DatabaseServer startServer(Path directory) throws Exception {
-        return closeLater(DatabaseServer.start(Database.POSTGRESQL, directory));
+        return SharedServers.takePostgresql();
     }
 }

@@ -154,6 +154,7 @@ class HealingTest extends BankFixture {
 
     /** The plain statements stand for a replica that cannot be detected. The unversioned account is the canary. */
     @Test
+    @Tag("each-version")
     void anOlderVersionIsNotCached() {
         openWarm(Map.of("hibernate.cache.use_minimal_puts", "false"));
         node.inTransaction(session -> {

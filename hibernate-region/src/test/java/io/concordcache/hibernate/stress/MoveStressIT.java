@@ -8,15 +8,13 @@ import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,13 +29,8 @@ class MoveStressIT {
     private final long seed = Seeds.of("stress.seed", 1);
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        server = new PostgresqlServer(directory);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        server.close();
+    static void takeServer() throws IOException {
+        server = SharedServers.takePostgresql();
     }
 
     @ParameterizedTest

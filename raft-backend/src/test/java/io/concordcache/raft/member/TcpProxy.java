@@ -29,9 +29,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class TcpProxy implements AutoCloseable {
     /**
      * The cluster name for clients. On loopback nothing else tells their connections from those of members; the proxy replaces it
-     * with the real name, which has the same length.
+     * with the real name, which has the same length, in all traffic.
      */
-    public static final String CLIENT_CLUSTER = "outside";
+    public static final String CLIENT_CLUSTER = "x-proxy";
 
     private final int bytesPerMilli;
     private final ServerSocket server = new ServerSocket();
