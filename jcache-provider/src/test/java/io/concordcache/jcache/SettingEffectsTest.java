@@ -14,8 +14,10 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -33,16 +35,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.cache.CacheException;
 import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks the roles in the table of settings against running nodes: a setting either changes what an application observes, or is
@@ -53,12 +56,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SettingEffectsTest {
     private static final ClassLoader LOADER = SettingEffectsTest.class.getClassLoader();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final String NEVER_STARTED = "127.0.0.1:7800";
 
-    enum Role {
-        SINGLE_NODE,
-        MEMBER,
-        SERVER,
-        CLIENT
+    /** Starts a node with the settings, and returns what each probe observes. */
+    private interface NodeObserver {
+        List<Object> observe(Map<String, String> settings, List<Probe> probes) throws IOException;
     }
 
     private interface Observation {
@@ -77,8 +79,19 @@ class SettingEffectsTest {
     Path directory;
 
     @ParameterizedTest
-    @EnumSource
-    void eachSettingTakesEffectOrIsReportedAsIgnored(Role role) throws IOException {
+    @BasicRoles
+    void eachSettingTakesEffectOrIsReportedAsIgnored(StoreRole role) throws IOException {
+        assertNoSettingIsSilent(
+                settings -> application(role, NEVER_STARTED, settings),
+                (settings, probes) -> observeApplication(role, settings, probes));
+    }
+
+    @Test
+    void eachSettingOfAServerTakesEffectOrIsReportedAsIgnored() throws IOException {
+        assertNoSettingIsSilent(settings -> server(NEVER_STARTED, settings), SettingEffectsTest::observeServer);
+    }
+
+    private void assertNoSettingIsSilent(Consumer<Map<String, String>> loader, NodeObserver node) throws IOException {
         List<String> problems = new ArrayList<>();
         for (List<Probe> group : groups()) {
             Map<String, String> without = new TreeMap<>();
@@ -89,7 +102,7 @@ class SettingEffectsTest {
                 try (LogLines log = new LogLines(KnownSetting.class.getPackageName())) {
                     Map<String, String> alone = new TreeMap<>(probe.needs);
                     alone.put(probe.key, probe.value);
-                    load(role, alone);
+                    loader.accept(alone);
                     ignored.add(log.all().toString().contains(" " + probe.key + " ("));
                     probes.add(probe);
                     without.putAll(probe.needs);
@@ -98,8 +111,8 @@ class SettingEffectsTest {
                     assertThat(e).hasMessageContaining("is for members");
                 }
             }
-            List<Object> before = observe(role, without, probes);
-            List<Object> after = observe(role, with, probes);
+            List<Object> before = node.observe(without, probes);
+            List<Object> after = node.observe(with, probes);
             for (int i = 0; i < probes.size(); i++) {
                 boolean hasEffect = !before.get(i).equals(after.get(i));
                 if (hasEffect == ignored.get(i)) {
@@ -190,33 +203,24 @@ class SettingEffectsTest {
         return List.of(most, rest);
     }
 
-    private static void load(Role role, Map<String, String> settings) {
-        String address = "127.0.0.1:7800"; // nothing starts
-        if (role == Role.SERVER) {
-            var unused = server(address, settings);
-        } else {
-            var unused = application(role, address, settings);
+    private static List<Object> observeApplication(StoreRole role, Map<String, String> settings, List<Probe> probes)
+            throws IOException {
+        String address = FreePorts.address();
+        try (MemberStore server = role == StoreRole.CLIENT ? start(server(address, Map.of())) : null) {
+            return observe(application(role, address, settings), null, probes);
         }
     }
 
-    private static List<Object> observe(Role role, Map<String, String> settings, List<Probe> probes)
-            throws IOException {
+    private static List<Object> observeServer(Map<String, String> settings, List<Probe> probes) throws IOException {
         String address = FreePorts.address();
-        if (role == Role.SINGLE_NODE || role == Role.MEMBER) {
-            return observe(application(role, address, settings), null, probes);
+        try (MemberStore server = start(server(address, settings))) {
+            String listen = settings.getOrDefault("listen", address);
+            return observe(application(StoreRole.CLIENT, listen, Map.of()), server, probes);
         }
-        ServerSettings server = server(address, role == Role.SERVER ? settings : Map.of());
-        MemberStore store = MemberStore.start(server.member(), server::definition, opened -> {});
-        try {
-            return role == Role.CLIENT
-                    ? observe(application(role, address, settings), null, probes)
-                    : observe(
-                            application(Role.CLIENT, settings.getOrDefault("listen", address), Map.of()),
-                            store,
-                            probes);
-        } finally {
-            store.close();
-        }
+    }
+
+    private static MemberStore start(ServerSettings server) {
+        return MemberStore.start(server.member(), server::definition, opened -> {});
     }
 
     private static List<Object> observe(ConcordSettings settings, @Nullable CacheStore server, List<Probe> probes)
@@ -231,11 +235,11 @@ class SettingEffectsTest {
         }
     }
 
-    private static ConcordSettings application(Role role, String address, Map<String, String> settings) {
+    private static ConcordSettings application(StoreRole role, String address, Map<String, String> settings) {
         Properties properties = new Properties();
         properties.putAll(settings);
-        if (role != Role.SINGLE_NODE) {
-            properties.setProperty(role == Role.CLIENT ? "servers" : "members", address);
+        if (role != StoreRole.SINGLE_NODE) {
+            properties.setProperty(role == StoreRole.CLIENT ? "servers" : "members", address);
         }
         return new SettingsLoader(Map.of(), Map.of()).load(null, LOADER, properties);
     }
