@@ -12,11 +12,16 @@ import io.concordcache.raft.tls.TlsSettings;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
@@ -83,6 +88,33 @@ class SmallClientIT {
                         .mapToLong(File::length)
                         .sum())
                 .isBetween(1_000_000L, 6_000_000L);
+    }
+
+    /** Debuggers and the messages of null pointer exceptions need them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"jcache-client", "hibernate-client", "spring-boot-client-starter"})
+    void theJarsKeepTheirLocalVariableNames(String name) throws IOException {
+        List<File> jars = entries(bundle(name))
+                .map(File::new)
+                .filter(jar -> jar.getName().startsWith("concord-"))
+                .toList();
+        List<String> checked = new ArrayList<>();
+        for (File file : jars) {
+            try (JarFile jar = new JarFile(file)) {
+                JarEntry largest = jar.stream()
+                        .filter(entry -> entry.getName().matches("io/.*\\.class"))
+                        .max(Comparator.comparingLong(JarEntry::getSize))
+                        .orElse(null);
+                if (largest != null) {
+                    assertThat(jar.getInputStream(largest))
+                            .asString(StandardCharsets.ISO_8859_1)
+                            .withFailMessage("%s has no local variable names", largest)
+                            .contains("LocalVariableTable");
+                    checked.add(file.getName());
+                }
+            }
+        }
+        assertThat(checked).anyMatch(jar -> jar.startsWith("concord-core"));
     }
 
     @Test
