@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.cluster.SourceCompiler;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -22,7 +23,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
@@ -139,9 +139,7 @@ class RollingUpgradeTest {
     private Application startFrom(String source, Map<String, String> more) throws Exception {
         Path home = Files.createTempDirectory(directory, "application");
         Path file = Files.writeString(home.resolve("Product.java"), source);
-        int failed = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-d", home.toString(), file.toString());
-        assertThat(failed).isZero();
+        SourceCompiler.compile(file, home);
         URLClassLoader loader =
                 new URLClassLoader(new URL[] {home.toUri().toURL()}, getClass().getClassLoader());
         Class<?> product = loader.loadClass(source.substring("package ".length(), source.indexOf(';')) + ".Product");

@@ -3,6 +3,7 @@ package io.concordcache.spring.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.cluster.SourceCompiler;
 import io.concordcache.spring.cache.CachingPostProcessor;
 import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.CacheTransaction;
@@ -14,7 +15,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,9 +61,7 @@ class RuleCanaryTest {
                 .orElseThrow());
         assertThat(source).containsOnlyOnce(code);
         Path mutant = Files.writeString(directory.resolve(type + ".java"), source.replace(code, replacement));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-d", directory.toString(), mutant.toString()))
-                .isZero();
+        SourceCompiler.compile(mutant, directory);
 
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         try (MutantLoader loader = new MutantLoader(directory)) {
