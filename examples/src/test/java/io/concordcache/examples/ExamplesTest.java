@@ -247,6 +247,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void replayFailsWithAMember() throws Exception {
         List<Path> before = directories();
         CompletableFuture<Integer> exit =
@@ -262,6 +263,7 @@ class ExamplesTest {
     /** Simulates Ctrl-C: the member processes must exit with the program. */
     @Test
     @Tag("slow")
+    @Tag("long")
     void terminatedReplayLeavesNothingBehind() throws Exception {
         List<Path> before = directories();
         Process program = new ProcessBuilder(

@@ -53,6 +53,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatWasRemovedWhilePausedRejoins() {
         ServerCluster cluster = bootstrap("a b c", DISK, SHORT_AWAY);
         ServerProcess a = cluster.get("a");
@@ -170,6 +171,7 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers("a member with an empty directory does not join")
+    @Tag("long")
     void aReplacementWaitsUntilTheOldInstanceIsGone() {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
@@ -188,6 +190,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartWorksWithAStaleSeedList() {
         ServerCluster cluster = bootstrap("a b c", MEMORY, THREE_VOTERS);
         cluster.scaleUp("d");
