@@ -73,7 +73,7 @@
     <!-- Whether to skip the repeated runs with the other supported versions of Hibernate and Spring Boot. -->
     <test.other-versions.skip>true</test.other-versions.skip>
     <!-- The tags of those runs. They ignore -Dgroups, because the default tier has run none of their tests. -->
-    <test.other-versions.groups>each-version</test.other-versions.groups>
+    <test.other-versions.groups>each-version &amp; !one-version</test.other-versions.groups>
     <!-- Test JVMs are short-lived: the optimizing JIT compiler would double their CPU time. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.jvm.pages}</test.jvm.tuning>
     <!-- Set by .ci/run where the kernel offers huge pages. -->

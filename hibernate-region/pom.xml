@@ -17,7 +17,7 @@
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
     <!-- The tags of the run with the beta of Hibernate 8. -->
-    <test.preview.groups>each-version</test.preview.groups>
+    <test.preview.groups>each-version &amp; !one-version</test.preview.groups>
     <!-- Surefire's default, and the test whose table holds for the default version of Hibernate only. -->
     <test.other-versions.excludes>**/*$*,**/StatementCountTest.java</test.other-versions.excludes>
   </properties>
@@ -240,6 +240,9 @@
               <reportNameSuffix>oldest</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
               <groups>${test.other-versions.groups}</groups>
+              <systemPropertyVariables>
+                <differential.half>0</differential.half>
+              </systemPropertyVariables>
               <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
@@ -264,6 +267,9 @@
               <reportNameSuffix>preview</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
               <groups>${test.preview.groups}</groups>
+              <systemPropertyVariables>
+                <differential.half>1</differential.half>
+              </systemPropertyVariables>
               <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>

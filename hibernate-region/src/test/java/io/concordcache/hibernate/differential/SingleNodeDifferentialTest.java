@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.differential;
 
+import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -21,9 +22,15 @@ class SingleNodeDifferentialTest extends DifferentialContract {
         return Stream.of(Model.values()).filter(Model::isSupported);
     }
 
+    /** The two other versions of Hibernate divide the mappings. The oldest lacks some, which the newest always takes. */
     @Override
     Stream<Model> selectedModels() {
-        return models();
+        Integer half = Integer.getInteger("differential.half");
+        if (half == null) {
+            return models();
+        }
+        List<Model> share = Rotation.share(List.of(Model.values()), half, 2);
+        return models().filter(model -> share.contains(model) || model.hasHistory());
     }
 
     @Override

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @WithoutReadTimeout
+@Tag("one-version")
 class ClientHealingTest extends HealingTest {
     @Override
     Deployment.Layout layout() {

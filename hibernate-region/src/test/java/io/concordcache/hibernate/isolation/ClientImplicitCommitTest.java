@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @WithoutReadTimeout
+@Tag("one-version")
 class ClientImplicitCommitTest extends ImplicitCommitTest {
     @Override
     Deployment.Layout layout() {

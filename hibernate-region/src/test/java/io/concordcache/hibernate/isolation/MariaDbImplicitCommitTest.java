@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("system")
+@Tag("one-version")
 class MariaDbImplicitCommitTest extends ImplicitCommitTest {
     private DatabaseServer server;
 
