@@ -22,7 +22,7 @@ class SingleNodeDifferentialTest extends DifferentialContract {
         return Stream.of(Model.values()).filter(Model::isSupported);
     }
 
-    /** The two other versions of Hibernate divide the mappings. The oldest lacks some, which the newest always takes. */
+    /** Other versions of Hibernate divide the mappings. Older ones lack those with a history, so these are in both halves. */
     @Override
     Stream<Model> selectedModels() {
         Integer half = Integer.getInteger("differential.half");

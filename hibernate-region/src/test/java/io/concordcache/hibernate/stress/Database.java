@@ -57,14 +57,14 @@ public enum Database {
     /** The character set is that of Debian's configuration, which only the package with the system service contains. */
     private static final String INIT_MARIADB = """
             options="--no-defaults --datadir=$PWD/data --innodb-log-file-size=16M --innodb-flush-method=nosync
-                --debug-no-sync --character-set-server=utf8mb4 --innodb-use-native-aio=0"
+                --debug-no-sync --character-set-server=utf8mb4 --innodb-use-native-aio=0 --tmpdir=$PWD"
             mariadb-install-db $options --skip-test-db --skip-name-resolve >&2
             server="$programs/mariadbd $options"
             """;
 
     private static final String INIT_MYSQL = """
             server="$programs/mysqld --no-defaults --datadir=$PWD/data --innodb-flush-method=nosync --innodb-doublewrite=off
-                --innodb-redo-log-capacity=32M --innodb-use-native-aio=0 --loose-mysqlx=off --skip-log-bin"
+                --innodb-redo-log-capacity=32M --innodb-use-native-aio=0 --loose-mysqlx=off --skip-log-bin --tmpdir=$PWD"
             $server --initialize-insecure >&2
             """;
 
@@ -76,7 +76,7 @@ public enum Database {
             SQL
             trap 'kill -s KILL $!; wait' EXIT
             $server --bind-address=$address --port=$port --socket=socket --skip-name-resolve --init-file=$PWD/init.sql \\
-                --tmpdir=$PWD --innodb-flush-log-at-trx-commit=0 --innodb-lock-wait-timeout=5 >&2 &
+                --innodb-flush-log-at-trx-commit=0 --innodb-lock-wait-timeout=5 >&2 &
             echo up
             read -r line
             """;

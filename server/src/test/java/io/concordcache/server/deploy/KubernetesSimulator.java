@@ -21,7 +21,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -410,11 +409,6 @@ final class KubernetesSimulator implements AutoCloseable {
         }
         for (int host = 1; host <= hosts; host++) {
             remove(filesOf(host));
-        }
-        try {
-            Files.deleteIfExists(FILES_OF_HOSTS);
-        } catch (DirectoryNotEmptyException e) {
-            // the directory is still in use
         }
         network.close();
     }

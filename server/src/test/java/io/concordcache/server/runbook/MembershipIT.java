@@ -53,7 +53,6 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void aReplicaThatWasRemovedWhilePausedRejoins() {
         ServerCluster cluster = bootstrap("a b c", DISK, SHORT_AWAY);
         ServerProcess a = cluster.get("a");
@@ -171,7 +170,6 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers("a member with an empty directory does not join")
-    @Tag("long")
     void aReplacementWaitsUntilTheOldInstanceIsGone() {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
