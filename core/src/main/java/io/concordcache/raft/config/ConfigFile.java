@@ -50,9 +50,6 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
  * is not converted. Anchors, aliases and tags are rejected, so that a small file cannot expand into a large one.
  */
 final class ConfigFile {
-    static {
-    }
-
     static final String NOT_XML =
             " is XML, like the configuration of Ehcache, Hazelcast or Infinispan, but Concord reads YAML;"
                     + " docs/migration.md has the equivalent settings";
@@ -68,6 +65,7 @@ final class ConfigFile {
 
     private final String file;
     private final TextFile.Content content;
+    private final StreamReader reader;
     private final Iterator<Event> events;
     private final Map<String, RawValue> values = new LinkedHashMap<>();
 
@@ -78,8 +76,9 @@ final class ConfigFile {
                 .matcher(content.text())
                 .replaceAll(start -> Matcher.quoteReplacement(TextFile.withPlainSpaces(start.group())));
         LoadSettings settings = LoadSettings.builder().setLabel(file).build();
+        this.reader = new StreamReader(settings, text);
         // The module of SnakeYAML Engine 3 does not export its Parse class.
-        this.events = new ParserImpl(settings, new StreamReader(settings, text));
+        this.events = new ParserImpl(settings, reader);
     }
 
     /**
@@ -175,23 +174,34 @@ final class ConfigFile {
         }
     }
 
+    private Event nextEvent() {
+        try {
+            return events.next();
+        } catch (NumberFormatException e) { // the parser does not check these escapes
+            throw new ConfigurationException(
+                    place(file, reader.getMark())
+                            + ": invalid YAML: an escape is incomplete or out of range; put text with a backslash in single quotes",
+                    e);
+        }
+    }
+
     private List<RawValue> document() {
-        Event event = events.next();
+        Event event = nextEvent();
         while (!(event instanceof DocumentStartEvent)) {
             if (event instanceof StreamEndEvent) {
                 return List.of();
             }
-            event = events.next();
+            event = nextEvent();
         }
-        Event root = events.next();
+        Event root = nextEvent();
         if (root instanceof MappingStartEvent start) {
             rejectUnsupportedSyntax(start);
             mapping("", 1);
         } else if (!(root instanceof ScalarEvent scalar && isNull(scalar))) {
             throw problem(root, "the file must contain settings, such as durability: memory");
         }
-        events.next();
-        Event end = events.next();
+        nextEvent();
+        Event end = nextEvent();
         if (!(end instanceof StreamEndEvent)) {
             throw problem(end, "the file has a second YAML document; keep one");
         }
@@ -201,7 +211,7 @@ final class ConfigFile {
     /** Reads a mapping and returns whether it had any keys. */
     private boolean mapping(String parent, int depth) {
         Map<String, Event> keys = new HashMap<>();
-        for (Event event = events.next(); !(event instanceof MappingEndEvent); event = events.next()) {
+        for (Event event = nextEvent(); !(event instanceof MappingEndEvent); event = nextEvent()) {
             if (event instanceof NodeEvent node) {
                 rejectUnsupportedSyntax(node);
             }
@@ -221,7 +231,7 @@ final class ConfigFile {
     }
 
     private void value(String path, ScalarEvent key, int depth) {
-        Event event = events.next();
+        Event event = nextEvent();
         if (event instanceof NodeEvent node) {
             rejectUnsupportedSyntax(node);
         }
@@ -254,7 +264,7 @@ final class ConfigFile {
 
     private String sequence(String path) {
         List<String> items = new ArrayList<>();
-        for (Event event = events.next(); !(event instanceof SequenceEndEvent); event = events.next()) {
+        for (Event event = nextEvent(); !(event instanceof SequenceEndEvent); event = nextEvent()) {
             if (event instanceof NodeEvent node) {
                 rejectUnsupportedSyntax(node);
             }

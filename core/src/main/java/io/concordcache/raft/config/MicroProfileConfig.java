@@ -28,9 +28,6 @@ public final class MicroProfileConfig {
     /** With the starter the properties are Spring's, even if a library or the server brings MicroProfile Config. */
     private static final String SPRING_STARTER = "io/concordcache/spring/ConcordAutoConfiguration.class";
 
-    static {
-    }
-
     private MicroProfileConfig() {}
 
     /**

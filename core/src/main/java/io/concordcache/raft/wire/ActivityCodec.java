@@ -44,7 +44,10 @@ final class ActivityCodec {
     }
 
     static boolean isInStatus(ClusterStatus status) {
-        return status.members().stream().anyMatch(member -> member.activity() != null || member.warning() != null);
+        return status.members().stream()
+                .anyMatch(member -> member.activity() != null
+                        || member.warning() != null
+                        || !member.regions().isEmpty());
     }
 
     static void writePrefix(ByteWriter out, ClusterStatus status) {

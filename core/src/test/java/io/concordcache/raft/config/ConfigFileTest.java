@@ -70,6 +70,9 @@ class ConfigFileTest {
         return Stream.of(
                 arguments("serialization.allow: [a, b", "concord.yaml:1:27: invalid YAML"),
                 arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: invalid YAML"),
+                arguments("durability: disk\ndirectory: \"C:\\u", "concord.yaml:2:17: invalid YAML"),
+                arguments("directory: \"\\UFFFFFFFF\"", "concord.yaml:1:15: invalid YAML"),
+                arguments("directory: \"\\U00110000\"", "concord.yaml:1:15: invalid YAML"),
                 arguments("<?xml version='1.0'?>\n<!-- a: b -->\n<config/>", "concord.yaml is XML"),
                 arguments("- durability", "concord.yaml:1:1: the file must contain settings"),
                 arguments("durability", "concord.yaml:1:1: the file must contain settings"),

@@ -239,7 +239,7 @@ class ConfigFuzzTest {
     void patternsOfClasses() throws Exception {
         new Fuzz<>(
                         "patterns of classes",
-                        bytes("com.acme.Order", "com.acme.*", "com.acme.**", "**", "a.B$C"),
+                        bytes("com.acme.Order", "com.acme.*", "com.acme.**", "**", "a.B$C", "a.".repeat(5_000) + "B"),
                         bytes -> ClassFilter.of(List.of(text(bytes))))
                 .refusing(IllegalArgumentException.class)
                 .withWords(".", "*", "**", "$", ".**")

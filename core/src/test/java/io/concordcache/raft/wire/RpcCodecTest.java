@@ -17,6 +17,7 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberUsage;
@@ -338,5 +339,14 @@ class RpcCodecTest {
                 assertThat(e).hasMessageContaining("");
             }
         }
+    }
+
+    @Test
+    void aStatusKeepsItsRegionsWithoutClientActivity() {
+        MemberStatus member = new MemberStatus(Member.parse("m=h:1"), Role.FOLLOWER, 3, 4, 4, 0, 1, 5, null)
+                .withActivity(null, null, Map.of("r", new RegionUse(1, 2, 3, 4, 5)));
+        Response status = new Response.Status(new ClusterStatus("x", null, 2, List.of(member)));
+
+        assertThat(ResponseCodec.decode(ResponseCodec.encode(status))).isEqualTo(status);
     }
 }

@@ -56,8 +56,11 @@ final class ClassPatterns {
     }
 
     private static boolean isIdentifier(String part) {
-        return !part.isEmpty()
-                && Character.isJavaIdentifierStart(part.charAt(0))
-                && part.chars().allMatch(Character::isJavaIdentifierPart);
+        for (int i = 0; i < part.length(); i++) {
+            if (!Character.isJavaIdentifierPart(part.charAt(i))) {
+                return false;
+            }
+        }
+        return !part.isEmpty() && Character.isJavaIdentifierStart(part.charAt(0));
     }
 }
