@@ -242,6 +242,8 @@
     <cache-api.version>1.1.1</cache-api.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <!-- the last version for Java 17 -->
+    <derby.version>10.16.1.1</derby.version>
     <ehcache.version>3.12.0</ehcache.version>
     <errorprone.version>2.42.0</errorprone.version>
     <gson.version>2.15.0</gson.version>
@@ -313,6 +315,7 @@
     <spring-boot.coroutines.version>1.11.0</spring-boot.coroutines.version>
     <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
     <smallrye-config.version>3.16.0</smallrye-config.version>
+    <sqlite.version>3.53.4.0</sqlite.version>
     <tomcat.version>11.0.22</tomcat.version>
     <weld.version>6.0.3.Final</weld.version>
     <wildfly.version>39.0.1.Final</wildfly.version>

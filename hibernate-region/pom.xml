@@ -79,6 +79,25 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.derby</groupId>
+      <artifactId>derby</artifactId>
+      <version>${derby.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The dialects of Derby and SQLite, for integration tests. Runs with other versions of Hibernate omit them. -->
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-community-dialects</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson2.version}</version>
@@ -245,7 +264,7 @@
               </systemPropertyVariables>
               <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate.orm:*</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
@@ -272,7 +291,7 @@
               </systemPropertyVariables>
               <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate.orm:*</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>
                 <classpathDependencyExclude>org.hibernate.models:*</classpathDependencyExclude>
               </classpathDependencyExcludes>
