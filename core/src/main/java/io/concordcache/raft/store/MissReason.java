@@ -28,6 +28,10 @@ public enum MissReason {
             "Writes to a table that all tenants share clear the role. If that is frequent, do not cache it."),
     CLEARED_UNKNOWN_KEY(
             "Writes clear the role, because no plain columns lead to its key. Join by identifiers, without formulas or custom SQL."),
+    CLEARED_ISOLATION(
+            "Writes clear the role, because a select of its keys would take locks or fix the snapshot. Load entities before you change them, or use READ COMMITTED with MVCC."),
+    CLEARED_MISSING_INDEX(
+            "Writes clear the role, because a select of its keys would scan a large table. Create the index that the log names."),
     CLEARED_TOO_MANY_ROWS("Transactions that affect many rows clear the role. Write fewer rows in each."),
     CLEARED_PLAIN_SQL("Changes by plain SQL clear the role. Change fewer rows at a time, or write through Hibernate."),
     CLEARED_EVICTION("The application evicts the whole role. Evict single entries instead."),

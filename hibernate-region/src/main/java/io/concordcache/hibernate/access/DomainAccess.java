@@ -20,6 +20,7 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.MissReason;
@@ -36,6 +37,8 @@ import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
@@ -229,8 +232,25 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         Object value = DomainReader.read(this, session, (RegionKey) key);
         if (value != null) {
             onRead(session, (RegionKey) key, value);
+            if (replacesSelect(session)) {
+                TransactionSync.of(session).view().onPlainRead();
+            }
         }
         return value;
+    }
+
+    /** Hibernate also looks into the cache where it would run no SQL: for a reference, to check an id, and while it reads a query's rows. */
+    private boolean replacesSelect(SharedSessionContractImplementor session) {
+        TransactionSync transaction = TransactionSync.of(session);
+        SessionReads reads = transaction.reads();
+        if (role.kind() != Role.Kind.ENTITY || reads.query() != null) {
+            return role.kind() == Role.Kind.COLLECTION;
+        }
+        if (!(session instanceof EventSource)) {
+            return transaction.view().awaitsSnapshot() && !Callers.isTransienceCheck();
+        }
+        LoadEventListener.LoadType load = reads.loadType();
+        return load == null ? reads.multiLoad() != null : !load.isAllowProxyCreation();
     }
 
     @Override

@@ -121,7 +121,7 @@ enum Coupling {
     NATURAL_ID_CHECK(Need.SPEED, "engine.spi.NaturalIdResolutions#cacheResolutionFromLoad/3"),
     MULTI_NATURAL_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiNaturalIdLoader#multiLoad/3"),
     BEFORE_COMPLETION(Need.SPEED, "resource.jdbc.spi.JdbcSessionOwner#beforeTransactionCompletion/0"),
-    TRANSIENCE_CHECK(Need.SPEED, "persister.entity.EntityPersister#isTransient/2");
+    TRANSIENCE_CHECK(Need.ALWAYS, "persister.entity.EntityPersister#isTransient/2");
 
     /** When a member must exist. */
     enum Need {

@@ -189,7 +189,7 @@ public final class ServiceDecorators {
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         listener.onCursorOpened(context, statement);
                     } else {
-                        listener.onResult(context, result);
+                        listener.onResult(context, statement, result);
                     }
                     return result;
                 }

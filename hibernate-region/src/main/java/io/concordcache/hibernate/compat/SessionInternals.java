@@ -40,6 +40,14 @@ public final class SessionInternals {
         }
     }
 
+    public static boolean isAutoCommit(Connection connection) {
+        try {
+            return connection.getAutoCommit();
+        } catch (SQLException e) {
+            return false; // the statement will fail too
+        }
+    }
+
     /** Returns whether the session reads {@code @Temporal} and {@code @Audited} data as of another time. */
     public static boolean readsHistory(SharedSessionContractImplementor session) {
         return Coupling.TEMPORAL_IDENTIFIER.exists()

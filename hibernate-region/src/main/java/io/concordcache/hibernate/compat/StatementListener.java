@@ -26,5 +26,5 @@ public interface StatementListener {
     void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
 
     /** Follows a statement that has succeeded, and what {@link #beforeStatement} has returned. */
-    default void onResult(ExecutionContext execution, @Nullable Object result) {}
+    default void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {}
 }

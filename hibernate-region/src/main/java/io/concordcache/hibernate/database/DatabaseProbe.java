@@ -14,10 +14,13 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +39,9 @@ public final class DatabaseProbe {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long START_MILLIS = 10_000;
 
+    /** How long a session waits for a reading on another connection. It may hold the pool's last one itself. */
+    private static final long POOL_MILLIS = 200;
+
     /** Looking for unknown tables takes at most one part in this many of the time. */
     private static final long PAUSE_FACTOR = 1_000;
 
@@ -53,11 +59,16 @@ public final class DatabaseProbe {
     /** The unknown tables that a statement has looked for. */
     private final Set<String> sought = ConcurrentHashMap.newKeySet();
 
+    /** The same on another connection, which may not see a tenant's tables. */
+    private final Set<String> soughtInPool = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, CompletableFuture<Boolean>> readings = new ConcurrentHashMap<>();
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
     private volatile @Nullable String identity;
     private volatile @Nullable Integer isolation;
+    private volatile @Nullable MvccDatabase mvcc;
     private volatile @Nullable DatabaseSchema schema;
     private volatile RoleTraits roles;
     private volatile Connections.Work<Catalog> catalogs = JdbcCatalog::new;
@@ -128,6 +139,11 @@ public final class DatabaseProbe {
         return schema;
     }
 
+    /** Returns null if a select may take locks at READ COMMITTED. It is known no later than the schema. */
+    public @Nullable MvccDatabase mvcc() {
+        return mvcc;
+    }
+
     /** Returns what is known of the cached roles so far. */
     public RoleTraits roles() {
         return roles;
@@ -154,56 +170,104 @@ public final class DatabaseProbe {
         if (known != null) {
             publish(new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables()));
             sought.clear();
+            soughtInPool.clear();
             nextAttemptNanos = System.nanoTime();
         }
     }
 
     /** Looks for an unknown table before its first query, because a cascade can reach its cached rows before any session writes it. */
-    public void beforeRead(@Nullable Set<String> spaces, SharedSessionContractImplementor session) {
+    public void beforeRead(
+            @Nullable Set<String> spaces, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
         DatabaseSchema known = schema;
         if (known != null && spaces != null && !known.unknownTables().isEmpty()) {
             spaces.stream()
                     .map(SqlNames::normalize)
                     .filter(table -> known.unknownTables().contains(table) && !sought.contains(table))
-                    .forEach(table -> beforeWrite(table, session));
+                    .forEach(table -> lookForTables(table, session, mayUseSession));
         }
         if (visibility.isEnabled() && spaces != null && !spaces.isEmpty()) {
             // The readers of an unknown table bypass the cache, and may never write.
-            beforeWrite(SqlNames.normalize(spaces.iterator().next()), session);
+            var unused = lookForTables(SqlNames.normalize(spaces.iterator().next()), session, mayUseSession);
             visibility.beforeRead(spaces, session);
         }
     }
 
     /**
-     * Looks for the unknown tables on the session's own connection, before it writes a table. That happens for the first write of each such table, and
-     * otherwise at intervals, because some never appear in the metadata.
+     * Looks for the unknown tables before a session uses a table. That happens for the first use of each such table, and otherwise at intervals,
+     * because some never appear in the metadata.
+     *
+     * @param mayUseSession false if the application would notice statements on its connection
+     * @return false if another connection is needed, and has not answered
      */
-    public void beforeWrite(String table, SharedSessionContractImplementor session) {
+    public boolean lookForTables(
+            String table, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
         DatabaseSchema known = schema;
         if (known == null || known.unknownTables().isEmpty()) {
-            return;
+            return true;
         }
         long began = System.nanoTime();
         boolean isDue = began - nextAttemptNanos >= 0;
-        if (!isDue && (!known.unknownTables().contains(table) || sought.contains(table))) {
-            return;
+        boolean isUnknown = known.unknownTables().contains(table);
+        if (!isDue && (!isUnknown || sought.contains(table))) {
+            return true;
+        }
+        boolean usesSession = mayUseSession.getAsBoolean();
+        if (!usesSession && !isDue && soughtInPool.contains(table)) {
+            return true;
         }
         nextAttemptNanos = began + RETRY_NANOS;
-        try {
-            Connection connection = ConnectionObserver.connectionOf(session);
+        Connections.Work<Boolean> search = connection -> {
             DatabaseSchema found = isDue ? known : read(connection, known, Set.of(table));
             if (isDue
                     || !found.traits().equals(known.traits())
                     || !found.unknownTables().contains(table)) {
                 update(known, read(connection, found, found.unknownTables()));
             }
+            return true;
+        };
+        boolean isAnswered = usesSession;
+        try {
+            isAnswered = usesSession
+                    ? search.execute(ConnectionObserver.connectionOf(session))
+                    : inBackground(table, search).join();
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
         }
-        if (known.unknownTables().contains(table)) {
-            sought.add(table);
+        if (isUnknown && isAnswered) {
+            (usesSession ? sought : soughtInPool).add(table);
         }
         nextAttemptNanos = began + Math.max(RETRY_NANOS, (System.nanoTime() - began) * PAUSE_FACTOR);
+        return isAnswered;
+    }
+
+    /** Reads a known table again, to find a new index. Does not block. */
+    void reread(String table) {
+        var unused = inBackground(table, connection -> {
+            DatabaseSchema known = Objects.requireNonNull(schema);
+            update(known, read(connection, known, Set.of(table)));
+            return true;
+        });
+    }
+
+    /** Reads on a connection from the pool, unless a reading for the table is running. The result is false if that fails or is late. */
+    private CompletableFuture<Boolean> inBackground(String table, Connections.Work<Boolean> reading) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> running = readings.putIfAbsent(table, result);
+        if (running != null) {
+            return running;
+        }
+        Runnable task = () -> {
+            try {
+                result.complete(Connections.run(factory, reading));
+            } catch (SQLException | RuntimeException e) {
+                LOG.debug("Cannot read the metadata of the table {}", table, e);
+            } finally {
+                readings.remove(table);
+                result.complete(false);
+            }
+        };
+        DaemonThreads.named("concord-hibernate-probe").newThread(task).start();
+        return result.completeOnTimeout(false, POOL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @SuppressWarnings("ReferenceEquality") // a compare-and-set
@@ -278,6 +342,7 @@ public final class DatabaseProbe {
     private void probe() {
         try {
             publish(Connections.run(factory, connection -> {
+                mvcc = MvccDatabase.of(connection);
                 isolation = connection.getTransactionIsolation();
                 var unused = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {

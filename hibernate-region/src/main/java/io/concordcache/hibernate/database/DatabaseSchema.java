@@ -37,9 +37,14 @@ public record DatabaseSchema(
      * @param setOnUpdate the same for an update
      * @param hidesTriggers whether the application may not see the table's triggers
      * @param schemas those in which a search path can find it; empty if its name is qualified
+     * @param indexed the sets of columns with which an index begins
      */
     public record Traits(
-            Set<String> setOnInsert, Set<String> setOnUpdate, boolean hidesTriggers, Set<String> schemas) {}
+            Set<String> setOnInsert,
+            Set<String> setOnUpdate,
+            boolean hidesTriggers,
+            Set<String> schemas,
+            Set<Set<String>> indexed) {}
 
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
         this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of());

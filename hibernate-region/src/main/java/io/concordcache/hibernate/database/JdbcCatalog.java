@@ -3,6 +3,8 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.raft.log.Log;
+import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -15,9 +17,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security. */
 final class JdbcCatalog implements Catalog {
+    private static final Logger LOG = Log.of(JdbcCatalog.class);
+
     /** The position of {@code IS_GENERATEDCOLUMN}, which old drivers lack. */
     private static final int IS_GENERATED = 24;
 
@@ -41,6 +46,7 @@ final class JdbcCatalog implements Catalog {
         for (Map.Entry<TableName, TableDescription> each : tables.entrySet()) {
             if (each.getValue().needsColumns) {
                 readColumns(each.getKey(), each.getValue());
+                readIndexes(each.getKey(), each.getValue());
             } else {
                 each.getValue().exists |= exists(each.getKey());
             }
@@ -98,6 +104,28 @@ final class JdbcCatalog implements Catalog {
                     table.generated.add(column);
                 }
             }
+        }
+    }
+
+    private void readIndexes(TableName name, TableDescription table) {
+        if (!table.exists) {
+            return;
+        }
+        try (ResultSet found = database.getIndexInfo(name.catalog(), name.schema(), name.name(), false, true)) {
+            while (found.next()) {
+                String index = found.getString("INDEX_NAME");
+                if (index != null
+                        && Objects.toString(found.getString("FILTER_CONDITION"), "")
+                                .isEmpty()) {
+                    table.addIndexColumn(
+                            String.valueOf(found.getString("TABLE_SCHEM")),
+                            index,
+                            found.getInt("ORDINAL_POSITION"),
+                            found.getString("COLUMN_NAME"));
+                }
+            }
+        } catch (SQLException e) {
+            LOG.debug("Cannot read the indexes of {}", name.name(), e); // some drivers refuse that for a view
         }
     }
 

@@ -20,7 +20,7 @@ import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code information_schema} of MySQL or MariaDB, with five statements for each database that has mapped tables or cascades into them. Results
+ * Reads the {@code information_schema} of MySQL or MariaDB, with six statements for each database that has mapped tables or cascades into them. Results
  * are joined here, because MariaDB's views have no indexes.
  */
 final class MysqlCatalog implements Catalog {
@@ -37,6 +37,10 @@ final class MysqlCatalog implements Catalog {
     private static final String TRIGGERS = """
             select event_object_table, event_manipulation, action_statement from information_schema.triggers
             where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
+
+    private static final String INDEXES = """
+            select table_name, index_name, seq_in_index, column_name from information_schema.statistics
+            where index_type <> 'FULLTEXT' and table_schema = ? and table_name""";
 
     private static final String RULES =
             "select table_name, constraint_name, update_rule, delete_rule from information_schema.referential_constraints where constraint_schema = ?";
@@ -133,6 +137,11 @@ final class MysqlCatalog implements Catalog {
         });
         tables.values().removeIf(table -> !table.exists || !table.needsColumns);
         query(COLUMNS, database, tables, this::addColumn);
+        query(
+                INDEXES,
+                database,
+                tables,
+                (table, row) -> table.addIndexColumn(database, row.getString(2), row.getInt(3), row.getString(4)));
         query(TRIGGERS, database, tables, (table, row) -> {
             for (MutationType event : List.of(MutationType.INSERT, MutationType.UPDATE)) {
                 if (row.getString(2).contains(event.name())) {

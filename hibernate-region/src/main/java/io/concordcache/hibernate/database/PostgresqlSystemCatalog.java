@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.SqlNames;
+import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code pg_catalog} with five statements, which need no privileges and run on a standby. */
+/** Reads {@code pg_catalog} with six statements, which need no privileges and run on a standby. */
 final class PostgresqlSystemCatalog implements Catalog {
     static final int FIRST_VERSION = 12;
 
@@ -57,6 +58,19 @@ final class PostgresqlSystemCatalog implements Catalog {
             union
             select tree.position, r.ev_type = '3', r.ev_type = '2', null, false
             from tree join pg_catalog.pg_rewrite r on r.ev_class = tree.id and r.ev_enabled in ('O', 'A') and not is_part
+            """;
+
+    /** A partial index serves each search by equality if it only leaves out the nulls of its first column. */
+    private static final String INDEXES = """
+            select w.position, w.id, i.indexrelid, k.position, a.attname
+            from unnest(?::int[], ?::bigint[]) w(position, id)
+            join pg_catalog.pg_index i on i.indrelid = w.id::oid and i.indisvalid
+            join pg_catalog.pg_class c on c.oid = i.indexrelid
+            join pg_catalog.pg_am m on m.oid = c.relam and m.amname <> 'brin'
+            cross join lateral unnest(i.indkey::int2[]) with ordinality k(attnum, position)
+            left join pg_catalog.pg_attribute a on a.attrelid = i.indrelid and a.attnum = k.attnum
+            where k.position <= i.indnkeyatts
+              and (i.indpred is null or pg_get_expr(i.indpred, i.indrelid) = format('(%s IS NOT NULL)', pg_get_indexdef(i.indexrelid, 1, true)))
             """;
 
     /** A key that only a partition declares also counts for the partitioned table. */
@@ -164,6 +178,13 @@ final class PostgresqlSystemCatalog implements Catalog {
                             "int8", detailed.stream().map(Relation::oid).toArray()));
             Connections.forEachRow(connection, COLUMNS, ids, row -> addColumn(descriptions.get(row.getInt(1)), row));
             Connections.forEachRow(connection, TRIGGERS, ids, row -> addTrigger(descriptions.get(row.getInt(1)), row));
+            Connections.forEachRow(
+                    connection,
+                    INDEXES,
+                    ids,
+                    row -> descriptions
+                            .get(row.getInt(1))
+                            .addIndexColumn(row.getString(2), row.getString(3), row.getInt(4), row.getString(5)));
         }
     }
 

@@ -15,8 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,10 +32,13 @@ import org.hibernate.type.descriptor.ValueBinder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Selects columns in a session's transaction. It requests no locks. Thread-safe. */
+/** Selects columns in a session's transaction. The caller ensures that the application cannot notice that. Thread-safe. */
 public final class RowSelector {
     /** The default bound of a region. With more keys than this, clearing the role loses little. */
     public static final int MAX_ROWS = 10_000;
+
+    /** MySQL's error for a table that the application's {@code lock tables} does not name. */
+    private static final int TABLE_NOT_LOCKED = 1100;
 
     private static final Logger LOG = Log.of(RowSelector.class);
 
@@ -49,6 +54,17 @@ public final class RowSelector {
     }
 
     private final Set<String> refusedTables = ConcurrentHashMap.newKeySet();
+    private final Supplier<DatabaseProbe> database;
+    private final MissingIndexes missingIndexes;
+
+    public RowSelector(Supplier<DatabaseProbe> database) {
+        this.database = database;
+        missingIndexes = new MissingIndexes(database);
+    }
+
+    public MissingIndexes missingIndexes() {
+        return missingIndexes;
+    }
 
     public boolean canSelect(DatabaseSchema schema, MappedTable table, String column) {
         return table.sqlName() != null
@@ -78,6 +94,46 @@ public final class RowSelector {
                 found -> read(found, table, columns, session));
     }
 
+    /** As {@link #select}, but also returns null instead of scanning a large table, which it adds to the {@link #missingIndexes}. */
+    public @Nullable List<RowValues> selectWithoutLargeScan(
+            SharedSessionContractImplementor session,
+            MappedTable table,
+            List<String> columns,
+            List<RowValues> examples) {
+        Example first = new Example(table, examples.get(0));
+        if (missingIndexes.isIndexed(table, first.row.columns())) {
+            return select(session, table, columns, examples);
+        }
+        List<Optional<RowValues>> rows = query(
+                session,
+                boundedScan(columns, first, examples.size()),
+                examples.stream().map(each -> new Example(table, each)).toList(),
+                found -> found.getInt(columns.size() + 1) == 0
+                        ? Optional.of(read(found, table, columns, session))
+                        : Optional.empty());
+        if (rows != null && rows.stream().anyMatch(Optional::isEmpty)) {
+            missingIndexes.add(table, first.row.columns());
+            return null;
+        }
+        return rows == null ? null : rows.stream().flatMap(Optional::stream).toList();
+    }
+
+    /**
+     * Searches only as many rows as a small table has, and adds a row that ends with 1 if there are more. Unlike statistics, this is right just after
+     * an import, and for each tenant's own table.
+     */
+    private String boundedScan(List<String> columns, Example example, int count) {
+        MvccDatabase syntax = Objects.requireNonNull(database.get().mvcc());
+        MappedTable table = example.table;
+        String outer = names(table, columns).collect(Collectors.joining(",", "select ", ","));
+        String inner = Stream.concat(names(table, columns), names(table, example.columns()))
+                .distinct()
+                .collect(Collectors.joining(",", " from (select ", " from " + table.sqlName()));
+        return outer + 1 + inner + syntax.limit(MissingIndexes.MAX_SCANNED_ROWS, 1) + ") excess union all "
+                + outer + 0 + inner + syntax.limit(0, MissingIndexes.MAX_SCANNED_ROWS) + ") head where "
+                + condition(table, example.columns(), count);
+    }
+
     /** Returns the examples that no row equals, with one statement. Returns none in the cases in which {@link #select} returns null. */
     public Set<Example> withoutRows(SharedSessionContractImplementor session, List<Example> examples) {
         String sql = IntStream.range(0, examples.size())
@@ -96,6 +152,9 @@ public final class RowSelector {
         } catch (IllegalArgumentException notConvertible) {
             return null;
         } catch (JDBCException e) {
+            if (database.get().mvcc() == MvccDatabase.MYSQL && e.getErrorCode() == TABLE_NOT_LOCKED) {
+                return null;
+            }
             if (SessionInternals.abortsOnError(session) || !isRefusal(e)) {
                 throw e;
             }

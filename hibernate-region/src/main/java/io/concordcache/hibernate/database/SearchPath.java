@@ -1,7 +1,9 @@
 package io.concordcache.hibernate.database;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,20 +17,31 @@ record SearchPath(List<String> schemas, String user) {
     private static final Pattern ELEMENT = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,]+");
 
     static SearchPath of(Connection connection) throws SQLException {
+        List<String> settings = show(connection);
+        String user = settings.get(settings.get(1).equals("none") ? 2 : 1);
         List<String> schemas = new ArrayList<>();
-        StringBuilder user = new StringBuilder();
-        Connections.forEachRow(
-                connection, "select pg_catalog.current_setting('search_path'), current_user", List.of(), row -> {
-                    user.append(row.getString(2));
-                    for (Matcher each = ELEMENT.matcher(row.getString(1)); each.find(); ) {
-                        String name = each.group(1) == null
-                                ? each.group().toLowerCase(Locale.ROOT)
-                                : each.group(1).replace("\"\"", "\"");
-                        schemas.add(name.equals("$user") ? row.getString(2) : name);
-                    }
-                });
+        for (Matcher each = ELEMENT.matcher(settings.get(0)); each.find(); ) {
+            String name = each.group(1) == null
+                    ? each.group().toLowerCase(Locale.ROOT)
+                    : each.group(1).replace("\"\"", "\"");
+            schemas.add(name.equals("$user") ? user : name);
+        }
         schemas.add("pg_catalog");
-        return new SearchPath(schemas, user.toString());
+        return new SearchPath(schemas, user);
+    }
+
+    /** Takes one round trip. A select would fix the transaction's snapshot. */
+    private static List<String> show(Connection connection) throws SQLException {
+        List<String> settings = new ArrayList<>();
+        try (Statement statement = connection.createStatement()) {
+            boolean hasResult = statement.execute("show search_path; show role; show session_authorization");
+            for (; hasResult; hasResult = statement.getMoreResults()) {
+                try (ResultSet row = statement.getResultSet()) {
+                    settings.add(row.next() ? row.getString(1) : "");
+                }
+            }
+        }
+        return settings;
     }
 
     /** Returns in which of its schemas a table is found, or null if in none. */

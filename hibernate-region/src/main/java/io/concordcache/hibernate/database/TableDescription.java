@@ -2,13 +2,17 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.SqlNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Collects what a catalog reports about the tables with one normalized name. */
 final class TableDescription {
@@ -32,12 +36,37 @@ final class TableDescription {
     private final Set<String> setOnInsert = new HashSet<>();
     private final Set<String> setOnUpdate = new HashSet<>();
 
+    /** The columns by position, for each index of each schema. */
+    private final Map<String, Map<String, SortedMap<Integer, String>>> indexes = new HashMap<>();
+
     TableDescription(boolean needsColumns) {
         this.needsColumns = needsColumns;
     }
 
     void addColumn(String name, ColumnType type) {
         columns.merge(name, type, ColumnType::merge);
+    }
+
+    /** @param column null for an expression */
+    void addIndexColumn(String schema, String index, int position, @Nullable String column) {
+        indexes.computeIfAbsent(schema, first -> new HashMap<>())
+                .computeIfAbsent(index, first -> new TreeMap<>())
+                .put(position, column == null ? "" : SqlNames.normalize(column));
+    }
+
+    /** Each tenant may have its own table, so all schemas must have the index. */
+    private Set<Set<String>> indexed() {
+        return indexes.values().stream()
+                .map(ofSchema -> ofSchema.values().stream()
+                        .flatMap(TableDescription::prefixes)
+                        .collect(Collectors.toSet()))
+                .reduce((one, other) -> one.stream().filter(other::contains).collect(Collectors.toSet()))
+                .orElse(Set.of());
+    }
+
+    private static Stream<Set<String>> prefixes(SortedMap<Integer, String> index) {
+        return index.keySet().stream()
+                .map(last -> Set.copyOf(index.headMap(last + 1).values()));
     }
 
     void addTrigger(MutationType event, TriggerBody body) {
@@ -63,7 +92,8 @@ final class TableDescription {
                 union(setOnInsert, derived),
                 union(union(setOnUpdate, updated), derived),
                 hidesTriggers,
-                Set.copyOf(schemas));
+                Set.copyOf(schemas),
+                indexed());
     }
 
     private static Set<String> union(Set<String> one, Set<String> other) {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
@@ -52,12 +53,27 @@ final class CascadeWalk {
                                         context.cache()
                                                 .mapping()
                                                 .table(rule.effect().table()),
-                                        rule.link())));
+                                        rule.link(),
+                                        searchOf(cause, rule))));
         context.findEmpty(reached.entrySet().stream()
                 .filter(each -> needsSelect(each.getKey()))
                 .map(Map.Entry::getValue)
                 .toList());
         reached.forEach((rule, rows) -> follow(cause, rule, rows));
+    }
+
+    /** The database follows no rule after a soft delete, nor one that only the mapping has. */
+    private RowSet.Search searchOf(RowWrite cause, Cascade rule) {
+        DatabaseSchema schema = context.cache().database().schema();
+        EntityRow entity = cause.entity();
+        boolean isFollowed = schema != null
+                && (entity == null || !entity.layout().isSoftDeletable())
+                && schema.cascades().stream()
+                        .anyMatch(actual ->
+                                actual.effect().table().equals(rule.effect().table())
+                                        && actual.cause().equals(rule.cause())
+                                        && actual.link().equals(rule.link()));
+        return isFollowed ? RowSet.Search.BY_STATEMENT : RowSet.Search.ADDITIONAL;
     }
 
     private boolean needsSelect(Cascade rule) {

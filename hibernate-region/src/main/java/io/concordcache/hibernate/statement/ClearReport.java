@@ -130,7 +130,9 @@ public final class ClearReport {
                     ClearCause.UNKNOWN_KEY,
                     write + ", because no plain columns lead to its key",
                     "Join by identifiers, without formulas, custom SQL, column transformers, composite user types or TABLE_PER_CLASS");
-        } else if (mapping.isPerTenant(role) && !writers.stream().allMatch(mapping::isPerTenant)) {
+        } else if (keys.referrers() != null
+                && mapping.isPerTenant(role)
+                && !writers.stream().allMatch(mapping::isPerTenant)) {
             add(
                     role,
                     ClearCause.SHARED_BY_TENANTS,

@@ -77,7 +77,9 @@ final class DependentLocker {
         if (!write.rows().table().storesAsBound(keys.columns())) {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
-        if (context.crossesTenants(dependency.role())) {
+        // The session sees all of its own table, but perhaps not the tenants' rows that refer to it.
+        if (context.crossesTenants(dependency.role())
+                && (keys.referrers() != null || !write.rows().table().roles().contains(context.writer()))) {
             throw new UnknownKeysException(ClearCause.SHARED_BY_TENANTS);
         }
         return keys;
@@ -278,7 +280,11 @@ final class DependentLocker {
                 .filter(each -> !each.contains(null))
                 .map(each -> RowValues.of(referrers.columns(), each))
                 .toList();
-        selector.select(context.cache().mapping().table(referrers.table()), referrers.keyColumns(), examples)
+        selector.select(
+                        context.cache().mapping().table(referrers.table()),
+                        referrers.keyColumns(),
+                        examples,
+                        RowSet.Search.ADDITIONAL)
                 .forEach(row -> lockKey(RowSet.require(row, referrers.keyColumns())));
         // No row lock keeps others from adding referrers until the commit.
         locks.lockPart(role, RoleLock.storedSince(context.began()));
@@ -291,8 +297,12 @@ final class DependentLocker {
         Object id = context.toId(dependency.role(), key);
         // Neither subqueries nor the database's cascades know of @TenantId.
         boolean isCascade = write.entity() == null && context.writer().kind() == Role.Kind.ENTITY;
-        if ((isCascade || dependency.use() == Dependency.Use.SUBQUERY)
-                && context.session().getFactory().getDefinedFilterNames().contains(CacheMapping.TENANT_FILTER)) {
+        if (context.crossesTenants(dependency.role())
+                || ((isCascade || dependency.use() == Dependency.Use.SUBQUERY)
+                        && context.session()
+                                .getFactory()
+                                .getDefinedFilterNames()
+                                .contains(CacheMapping.TENANT_FILTER))) {
             entries.lockIdOfAllTenants(context.session(), id);
         } else {
             entries.lockId(context.session(), id);

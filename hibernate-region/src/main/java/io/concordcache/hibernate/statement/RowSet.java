@@ -14,15 +14,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of a table that equal one of some examples, before a write. They are selected when needed. Confined to the session's thread. */
 final class RowSet {
+    /** Who looks for the rows. */
+    enum Search {
+        /** The application's statement does, so a select scans a table only if that does too. */
+        BY_STATEMENT,
+        /** Only Concord does. */
+        ADDITIONAL
+    }
+
     /** Selects rows for a role, or throws {@link UnknownKeysException}. The result may have further columns. */
     interface Selector {
-        List<RowValues> select(MappedTable table, Collection<String> columns, List<RowValues> examples);
+        List<RowValues> select(MappedTable table, Collection<String> columns, List<RowValues> examples, Search search);
     }
 
     private final MappedTable table;
     private final Set<String> restricted;
     private final Function<Selector, List<RowValues>> examples;
     private final @Nullable RowSet selectedParent;
+    private final Search search;
     private final Set<String> requested = new HashSet<>();
     private @Nullable List<RowValues> selected;
 
@@ -30,7 +39,9 @@ final class RowSet {
             MappedTable table,
             Set<String> restricted,
             Function<Selector, List<RowValues>> examples,
-            @Nullable RowSet selectedParent) {
+            @Nullable RowSet selectedParent,
+            Search search) {
+        this.search = search;
         this.table = table;
         this.restricted = restricted;
         this.examples = examples;
@@ -38,7 +49,7 @@ final class RowSet {
     }
 
     static RowSet matching(MappedTable table, RowValues example) {
-        return new RowSet(table, example.columns(), selector -> List.of(example), null);
+        return new RowSet(table, example.columns(), selector -> List.of(example), null, Search.BY_STATEMENT);
     }
 
     /**
@@ -46,7 +57,7 @@ final class RowSet {
      *
      * @param link the column of this table for each one of the foreign key
      */
-    RowSet referrers(MappedTable other, Map<String, String> link) {
+    RowSet referrers(MappedTable other, Map<String, String> link, Search byLink) {
         List<String> foreignKey = List.copyOf(link.keySet());
         List<String> referenced = foreignKey.stream()
                 .map(each -> Objects.requireNonNull(link.get(each)))
@@ -60,7 +71,8 @@ final class RowSet {
                         .distinct()
                         .map(values -> RowValues.of(foreignKey, values))
                         .toList(),
-                restricted.containsAll(referenced) ? selectedParent : this);
+                restricted.containsAll(referenced) ? selectedParent : this,
+                search == Search.ADDITIONAL ? search : byLink);
     }
 
     static List<@Nullable Object> require(RowValues row, List<String> columns) {
@@ -68,6 +80,10 @@ final class RowSet {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
         return row.get(columns);
+    }
+
+    Search search() {
+        return search;
     }
 
     MappedTable table() {
@@ -92,7 +108,8 @@ final class RowSet {
 
     /** Returns the only example if it is known without a select, and otherwise no values. */
     RowValues example() {
-        List<RowValues> all = selectedParent == null ? examples.apply((any, columns, wanted) -> List.of()) : List.of();
+        List<RowValues> all =
+                selectedParent == null ? examples.apply((any, columns, wanted, kind) -> List.of()) : List.of();
         return all.size() == 1 ? all.get(0) : RowValues.EMPTY;
     }
 
@@ -105,7 +122,7 @@ final class RowSet {
                 || !(requested.containsAll(columns) || selected.stream().allMatch(row -> row.has(columns)))) {
             Set<String> all = new HashSet<>(requested);
             all.addAll(columns);
-            selected = selector.select(table, all, examples.apply(selector));
+            selected = selector.select(table, all, examples.apply(selector), search);
             requested.addAll(columns);
         }
         return selected;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
     private final OwnEntryLocker ownEntries;
-    private final RowSelector selector = new RowSelector();
+    private final RowSelector selector;
     private volatile @Nullable KnownCascades cascades;
 
     private record KnownCascades(DatabaseSchema schema, CascadeGraph graph) {}
@@ -43,6 +43,7 @@ public final class StatementInvalidator implements StatementListener {
     public StatementInvalidator(RegionContext context) {
         this.context = context;
         ownEntries = new OwnEntryLocker(context);
+        selector = new RowSelector(context::database);
     }
 
     @Override
@@ -85,8 +86,7 @@ public final class StatementInvalidator implements StatementListener {
             }
             for (String space : spaces) {
                 MappedTable table = context.mapping().table(SqlNames.normalize(space));
-                context.database().beforeWrite(table.name(), session);
-                KnownCascades known = cascades();
+                KnownCascades known = cascadesFor(table.name(), session, statement);
                 if (known == null) {
                     clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
                 } else {
@@ -106,7 +106,11 @@ public final class StatementInvalidator implements StatementListener {
 
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
         context.checkTenant(execution.getSession());
-        context.database().beforeRead(query.getAffectedTableNames(), execution.getSession());
+        context.database()
+                .beforeRead(
+                        query.getAffectedTableNames(),
+                        execution.getSession(),
+                        () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query));
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         if (transaction.locks().hasPending()) {
             transaction.connection().beforeSql(query.getSqlString());
@@ -123,8 +127,12 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public void onResult(ExecutionContext execution, @Nullable Object result) {
-        TransactionSync.of(execution.getSession()).reads().onSuccess();
+    public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
+        TransactionSync transaction = TransactionSync.of(execution.getSession());
+        transaction.reads().onSuccess();
+        if (!transaction.view().hasReadPlainly() && GeneratedSelect.isPlainRead(statement, execution, result)) {
+            transaction.view().onPlainRead();
+        }
     }
 
     @Override
@@ -143,6 +151,7 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
+        TransactionSync.of(execution.getSession()).connection().onCursorOpened();
         TransactionSync.of(execution.getSession()).origin().onCursorOpened(GeneratedSelect.shapeOf(query, execution));
     }
 
@@ -157,7 +166,7 @@ public final class StatementInvalidator implements StatementListener {
         SharedSessionContractImplementor session = write.session();
         Mutation mutation = write.mutation();
         String table = SqlNames.normalize(sqlName);
-        context.database().beforeWrite(table, session);
+        KnownCascades known = cascadesFor(table, session, null);
         recordChange(session, table);
         if (mutation.type() == MutationType.UPDATE
                 || context.mapping().joinColumns(write.writer().name()) != null) {
@@ -174,7 +183,6 @@ public final class StatementInvalidator implements StatementListener {
                 unreported.add(each);
             }
         }
-        KnownCascades known = cascades();
         if (unreported.isEmpty() && known != null && known.graph.from(table).isEmpty()) {
             return;
         }
@@ -220,9 +228,15 @@ public final class StatementInvalidator implements StatementListener {
                                 .anyMatch(keyTable.table()::equals));
     }
 
-    /** Returns null while the schema is unknown. */
+    /** Precedes a write. Returns null while the schema is unknown. */
     @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
-    private @Nullable KnownCascades cascades() {
+    private @Nullable KnownCascades cascadesFor(
+            String table, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery statement) {
+        if (!context.database()
+                .lookForTables(
+                        table, session, () -> SelectPolicy.allowsCatalog(context.database(), session, statement))) {
+            return null;
+        }
         DatabaseSchema schema = context.database().schema();
         KnownCascades known = cascades;
         if (schema != null && (known == null || known.schema != schema)) {

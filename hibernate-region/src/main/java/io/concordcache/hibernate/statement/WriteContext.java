@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -78,7 +79,8 @@ record WriteContext(
     }
 
     RowSet.Selector selectorFor(RoleHandle role) {
-        return (table, columns, examples) -> examples.isEmpty() ? List.of() : select(role, table, columns, examples);
+        return (table, columns, examples, search) ->
+                examples.isEmpty() ? List.of() : select(role, table, columns, examples, search);
     }
 
     /** Finds the empty ones among many sets of rows with one statement, which spares a select for each. */
@@ -88,6 +90,7 @@ record WriteContext(
         for (RowSet each : sets) {
             RowValues row = each.example();
             if (schema != null
+                    && each.search() == RowSet.Search.BY_STATEMENT
                     && byExample.size() < MAX_SELECTS
                     && !row.columns().isEmpty()
                     && row.columns().stream()
@@ -95,7 +98,9 @@ record WriteContext(
                 byExample.put(new RowSelector.Example(each.table(), row), each);
             }
         }
-        if (byExample.size() >= MIN_COMBINED && cache.store().clearer().hasPrefixLocks()) {
+        if (byExample.size() >= MIN_COMBINED
+                && cache.store().clearer().hasPrefixLocks()
+                && SelectPolicy.isInvisible(cache.database(), session)) {
             var unused = mutation.statements().executeEarlier(); // as PathChecks requires
             Set<RowSelector.Example> empty = database.withoutRows(session, List.copyOf(byExample.keySet()));
             empty.forEach(
@@ -104,7 +109,11 @@ record WriteContext(
     }
 
     private List<RowValues> select(
-            RoleHandle role, MappedTable table, Collection<String> columns, List<RowValues> examples) {
+            RoleHandle role,
+            MappedTable table,
+            Collection<String> columns,
+            List<RowValues> examples,
+            RowSet.Search search) {
         if (!cache.store().clearer().hasPrefixLocks()) {
             throw new UnknownKeysException(ClearCause.FEATURE_LEVEL);
         }
@@ -125,6 +134,9 @@ record WriteContext(
                 || selected.isEmpty()) {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
+        if (!SelectPolicy.isInvisible(cache.database(), session)) {
+            throw new UnknownKeysException(ClearCause.ISOLATION);
+        }
         List<RowValues> rows = new ArrayList<>();
         int step = MAX_PARAMETERS / restricted.size();
         for (int from = 0; from < examples.size(); from += step) {
@@ -138,7 +150,8 @@ record WriteContext(
                             .skip(from)
                             .limit(step)
                             .map(each -> each.filter(restricted::contains))
-                            .toList()));
+                            .toList(),
+                    search));
             if (rows.size() >= RowSelector.MAX_ROWS) {
                 throw new UnknownKeysException(ClearCause.TOO_MANY_ROWS);
             }
@@ -146,10 +159,18 @@ record WriteContext(
         return rows;
     }
 
-    private List<RowValues> selectOnce(MappedTable table, List<String> columns, List<RowValues> examples) {
-        List<RowValues> rows = database.select(session, table, columns, examples);
+    private List<RowValues> selectOnce(
+            MappedTable table, List<String> columns, List<RowValues> examples, RowSet.Search search) {
+        BooleanSupplier lacksIndex =
+                () -> database.missingIndexes().contains(table, examples.get(0).columns());
+        List<RowValues> rows = switch (search) {
+            case BY_STATEMENT -> database.select(session, table, columns, examples);
+            case ADDITIONAL ->
+                lacksIndex.getAsBoolean() ? null : database.selectWithoutLargeScan(session, table, columns, examples);
+        };
         if (rows == null) {
-            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+            throw new UnknownKeysException(
+                    lacksIndex.getAsBoolean() ? ClearCause.MISSING_INDEX : ClearCause.UNKNOWN_KEY);
         }
         return rows;
     }

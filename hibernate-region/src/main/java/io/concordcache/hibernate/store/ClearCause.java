@@ -11,6 +11,8 @@ public enum ClearCause {
     AMBIGUOUS_ID,
     SHARED_BY_TENANTS,
     UNKNOWN_KEY,
+    ISOLATION,
+    MISSING_INDEX,
     TOO_MANY_ROWS,
     PLAIN_SQL,
     EVICTION,
@@ -26,6 +28,8 @@ public enum ClearCause {
             case AMBIGUOUS_ID -> MissReason.CLEARED_AMBIGUOUS_ID;
             case SHARED_BY_TENANTS -> MissReason.CLEARED_SHARED_BY_TENANTS;
             case UNKNOWN_KEY -> MissReason.CLEARED_UNKNOWN_KEY;
+            case ISOLATION -> MissReason.CLEARED_ISOLATION;
+            case MISSING_INDEX -> MissReason.CLEARED_MISSING_INDEX;
             case TOO_MANY_ROWS -> MissReason.CLEARED_TOO_MANY_ROWS;
             case PLAIN_SQL -> MissReason.CLEARED_PLAIN_SQL;
             case EVICTION -> MissReason.CLEARED_EVICTION;

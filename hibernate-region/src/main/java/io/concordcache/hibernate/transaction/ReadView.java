@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Relates what a session's connection shows to the store's timestamps: which entries it may hit, and how old its loads are. Confined to the session's thread. */
 public final class ReadView {
-    private static final String REMEDY = ". This needs no action. " + RegionSettings.PREFIX
+    private static final String SETTING = RegionSettings.PREFIX
             + "isolation=ignore restores these hits, but gives up the level's guarantees for cached data (see docs/databases.md)";
+
+    private static final String REMEDY = ". This needs no action. " + SETTING;
+
+    private static final String REMEDY_FOR_POOL =
+            ". All connections report this level by default, so the cache saves almost no SQL. Use READ COMMITTED if the database has it (SQLite does not). Otherwise, "
+                    + SETTING;
 
     private static final String REPLICA =
             "Sessions read from a replica. Its rows are not cached for a while after they change, or after their region is created or cleared. Set "
@@ -39,6 +45,8 @@ public final class ReadView {
     private long beganMillis;
     private boolean mayHaveSnapshot;
     private boolean hasQueried;
+    private boolean hasReadPlainly;
+    private boolean hasWarned;
     private @Nullable Connection examined;
     private boolean isOnReplica;
     private FlushedKeys.@Nullable Writer flushed;
@@ -90,6 +98,8 @@ public final class ReadView {
         // In JTA, others use the transaction's connection unseen.
         mayHaveSnapshot = isImplicit || SessionInternals.usesJta(session) || ConnectionObserver.isProvided(session);
         hasQueried &= isImplicit;
+        hasReadPlainly = false;
+        hasWarned = false;
         examined = null;
         isOnReplica = false;
         hasReadUncommitted = false;
@@ -154,6 +164,9 @@ public final class ReadView {
     }
 
     void onExposure(ConnectionObserver.User user) {
+        if (user == ConnectionObserver.User.APPLICATION) {
+            onPossibleCommit();
+        }
         if (hasQueried && session.isTransactionInProgress()) {
             return; // too late to change the level
         }
@@ -177,9 +190,7 @@ public final class ReadView {
         }
         hasReadUncommitted |= isolation.readsUncommitted();
         if (hasReadUncommitted) {
-            database.warnOnce()
-                    .accept("At READ UNCOMMITTED, mutable data is read from the database, and no load is cached"
-                            + REMEDY);
+            warnOfNoHits("At READ UNCOMMITTED, mutable data is read from the database, and no load is cached");
         }
     }
 
@@ -237,9 +248,7 @@ public final class ReadView {
     public boolean allowsHits() {
         IsolationRule rule = rule();
         if (rule == IsolationRule.SERIALIZABLE) {
-            database.warnOnce()
-                    .accept("SERIALIZABLE transactions read mutable data from the database, which must see their reads"
-                            + REMEDY);
+            warnOfNoHits("SERIALIZABLE transactions read mutable data from the database, which must see their reads");
             return false;
         }
         if (rule == IsolationRule.STRICT_SNAPSHOT && !hasQueried) {
@@ -249,6 +258,50 @@ public final class ReadView {
             return false;
         }
         return rule != IsolationRule.DIRTY_READS;
+    }
+
+    private void warnOfNoHits(String cause) {
+        if (!hasWarned) {
+            hasWarned = true;
+            database.warnOnce().accept(cause + (isolation.isDefault() ? REMEDY_FOR_POOL : REMEDY));
+        }
+    }
+
+    /** Notes that the application has read rows without a lock, from the database or the cache. */
+    public void onPlainRead() {
+        hasReadPlainly = true;
+    }
+
+    public boolean hasReadPlainly() {
+        return hasReadPlainly;
+    }
+
+    /** Returns whether a plain read would now fix a snapshot, as far as that is known without a round trip. */
+    public boolean awaitsSnapshot() {
+        return !hasReadPlainly && session.isTransactionInProgress() && isolation.mayHaveSnapshot();
+    }
+
+    /** Notes SQL that may end the database's transaction, and its snapshot. */
+    void onPossibleCommit() {
+        hasReadPlainly = false;
+    }
+
+    /** May acquire the connection, so a write must follow. */
+    public SelectEffect effectOfSelect() {
+        isolation.confirm();
+        IsolationRule rule = isolation.actualRule();
+        if (rule == IsolationRule.SERIALIZABLE) {
+            return SelectEffect.LOCKS;
+        }
+        if (!rule.hasSnapshot()) {
+            return SelectEffect.NONE;
+        }
+        if (!session.isTransactionInProgress()) {
+            return SessionInternals.isAutoCommit(ConnectionObserver.connectionOf(session))
+                    ? SelectEffect.NONE
+                    : SelectEffect.FIXES_SNAPSHOT;
+        }
+        return hasReadPlainly ? SelectEffect.USES_SNAPSHOT : SelectEffect.FIXES_SNAPSHOT;
     }
 
     /**

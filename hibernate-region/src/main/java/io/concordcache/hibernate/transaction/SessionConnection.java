@@ -30,6 +30,7 @@ public final class SessionConnection {
 
     private boolean mayHaveNewSettings;
     private boolean isQueryDue;
+    private boolean hasOpenedCursor;
     private boolean observesReleases;
     private boolean observesCompletion;
     private boolean hasImplicitWrites;
@@ -63,9 +64,22 @@ public final class SessionConnection {
 
     /** Locks what was postponed if the statement may commit, as DDL, a procedure or a script does. */
     public void beforeSql(String sql) {
-        if (sql.indexOf(';') >= 0 || !DML.matcher(withoutComment(sql)).lookingAt()) {
+        if (sql.indexOf(';') >= 0 || !isDml(sql)) {
+            view.onPossibleCommit();
             barrier.close();
         }
+    }
+
+    public static boolean isDml(String sql) {
+        return DML.matcher(withoutComment(sql)).lookingAt();
+    }
+
+    public void onCursorOpened() {
+        hasOpenedCursor = true;
+    }
+
+    public boolean mayHaveOpenResult() {
+        return hasOpenedCursor || isExposed();
     }
 
     private static String withoutComment(String sql) {
@@ -109,14 +123,14 @@ public final class SessionConnection {
     }
 
     private void beforeStatement(Connection connection) {
-        if (!view.isImplicit() && !session.isTransactionInProgress() && !isAutoCommit(connection)) {
+        if (!view.isImplicit() && !session.isTransactionInProgress() && !SessionInternals.isAutoCommit(connection)) {
             view.beginImplicit();
             observeReleases();
         }
         view.beforeStatement();
         if (!(session instanceof EventSource) && !observesCompletion && session.isTransactionInProgress()) {
             observeCompletion();
-            if (isAutoCommit(connection)) {
+            if (SessionInternals.isAutoCommit(connection)) {
                 barrier.close();
             }
         }
@@ -137,14 +151,6 @@ public final class SessionConnection {
                 SessionConnection.this.afterCompletion();
             }
         });
-    }
-
-    private static boolean isAutoCommit(Connection connection) {
-        try {
-            return connection.getAutoCommit();
-        } catch (SQLException e) {
-            return false; // the statement will fail too
-        }
     }
 
     private void observeReleases() {
@@ -217,6 +223,7 @@ public final class SessionConnection {
 
         driver = null;
         isExposed = false;
+        hasOpenedCursor = false;
         mayHaveNewSettings = false;
     }
 }

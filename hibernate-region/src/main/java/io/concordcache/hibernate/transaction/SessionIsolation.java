@@ -52,7 +52,7 @@ final class SessionIsolation {
         isUnconfirmed = asked == 0;
     }
 
-    /** Precedes a decision on an entry that is newer than the transaction. */
+    /** Precedes a decision on an entry that is newer than the transaction, or on a select of keys. */
     void confirm() {
         if (isUnconfirmed) {
             isUnconfirmed = false;
@@ -75,10 +75,20 @@ final class SessionIsolation {
     }
 
     IsolationRule rule() {
+        return isIgnored() ? IsolationRule.LATEST_COMMIT : actualRule();
+    }
+
+    /** Disregards {@code isolation=ignore}, which concerns only hits. */
+    IsolationRule actualRule() {
         if (rule == null) {
-            rule = isIgnored() ? IsolationRule.LATEST_COMMIT : ruleOf(level());
+            rule = ruleOf(level());
         }
         return rule;
+    }
+
+    /** Returns whether the pool's connections have this level too. */
+    boolean isDefault() {
+        return rule() == ruleOf(database.defaultIsolation().get());
     }
 
     /** Costs no round trip on PostgreSQL, which has no such level. */

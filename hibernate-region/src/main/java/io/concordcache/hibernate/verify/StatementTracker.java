@@ -53,8 +53,8 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public void onResult(ExecutionContext execution, @Nullable Object result) {
-        next.onResult(execution, result);
+    public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
+        next.onResult(execution, statement, result);
         verifier.afterStatement(execution, result);
     }
 }

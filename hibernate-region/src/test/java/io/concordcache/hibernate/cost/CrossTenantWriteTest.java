@@ -2,6 +2,7 @@ package io.concordcache.hibernate.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.Databases;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -44,6 +45,15 @@ class CrossTenantWriteTest extends FamilyFixture {
         Parent parent;
     }
 
+    @Entity(name = "Parent")
+    static class Cart extends ParentOf<Line> {
+        @TenantId
+        String tenant;
+    }
+
+    @Entity(name = "Child")
+    static class Line extends ChildOf<Cart> {}
+
     @BeforeEach
     void resolveTenants() {
         settings.put("hibernate.tenant_identifier_resolver", new CurrentTenantIdentifierResolver<String>() {
@@ -76,6 +86,44 @@ class CrossTenantWriteTest extends FamilyFixture {
         assertReads(CascadedChild.class, "1");
         writeAsOtherTenant(session -> session.remove(session.find(Parent.class, 1L)));
         assertThat(read(CascadedChild.class, 1L)).isNull();
+    }
+
+    @Test
+    void aChildWithoutATenantInvalidatesOnlyItsParents() {
+        open(Cart.class, Line.class);
+        sql("insert into Parent(id, tenant) values (1, 'a'), (2, 'a'), (3, 'b')");
+        assertReads(Cart.class, "[]", "[]");
+
+        writeAsOtherTenant(session -> {
+            Line line = first(new Line());
+            line.parent = session.find(Cart.class, 3L);
+            session.persist(line);
+        });
+        assertThat(Databases.selects(factory, () -> assertReads(Cart.class, "[]", "[]")))
+                .isZero();
+
+        writeAsOtherTenant(session -> session.find(Line.class, 1L).parent = session.getReference(Cart.class, 1L));
+        assertReads(Cart.class, "[1]", "[]");
+        writeAsOtherTenant(session -> session.remove(session.getReference(Line.class, 1L)));
+        assertReads(Cart.class, "[]", "[]");
+        assertThat(clearCauses()).isEmpty();
+    }
+
+    @Test
+    void aDeleteNoticesThatAnotherTenantHasMovedTheChild() {
+        open(Cart.class, Line.class);
+        sql("insert into Parent(id, tenant) values (1, 'a'), (2, 'b')");
+        sql("insert into Child(id, parent_id) values (1, 2)");
+
+        writeAsOtherTenant(session -> {
+            Line line = session.find(Line.class, 1L);
+            tenant = "a";
+            write(other -> other.find(Line.class, 1L).parent = other.getReference(Cart.class, 1L));
+            assertReads(Cart.class, "[1]");
+            session.remove(line);
+        });
+
+        assertReads(Cart.class, "[]");
     }
 
     private void writeAsOtherTenant(Consumer<Session> work) {

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.store.RoleClears;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
@@ -134,6 +135,14 @@ abstract class FamilyFixture {
     void assertReads(Class<?> type, String... expected) {
         assertThat(LongStream.rangeClosed(1, expected.length).mapToObj(id -> read(type, id)))
                 .containsExactly(expected);
+    }
+
+    /** Returns the causes for which roles have been cleared. */
+    List<String> clearCauses() {
+        return RoleClears.of(store).counts().keySet().stream()
+                .map(each -> each.cause())
+                .distinct()
+                .toList();
     }
 
     /** Gives a new row the identifier 1. */

@@ -1,0 +1,62 @@
+package io.concordcache.hibernate.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.raft.log.LogLines;
+import jakarta.persistence.Entity;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** SQLite's driver reports SERIALIZABLE, and the database detects a lost update only if it has seen the read. */
+@Tag("slow")
+class SqliteIT extends FamilyFixture {
+    @Entity(name = "Parent")
+    static class Cart extends ParentOf<Line> {}
+
+    @Entity(name = "Child")
+    static class Line extends ChildOf<Cart> {}
+
+    @BeforeEach
+    void createDatabase(@TempDir Path directory) {
+        url = "jdbc:sqlite:" + directory.resolve("shop.db") + "?journal_mode=wal";
+    }
+
+    @Test
+    void theWarningNamesTheSettingThatGivesHits() {
+        try (LogLines log = new LogLines("io.concordcache")) {
+            openWithChildren(Cart.class, Line.class);
+            assertThatThrownBy(this::overwriteAnotherCommit).hasMessageContaining("SQLITE_BUSY");
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("SERIALIZABLE"))
+                    .singleElement()
+                    .asString()
+                    .contains("saves almost no SQL", "hibernate.cache.concord.isolation=ignore")
+                    .doesNotContain("no action");
+        }
+    }
+
+    @Test
+    void thatSettingGivesHitsAtTheCostOfTheLevel() {
+        settings.put("hibernate.cache.concord.isolation", "ignore");
+        openWithChildren(Cart.class, Line.class);
+        assertReads(Cart.class, "[1, 2]");
+        write(session -> session.remove(session.getReference(Line.class, 1L)));
+        assertReads(Cart.class, "[2]");
+
+        overwriteAnotherCommit();
+
+        assertThat(DatabaseServer.select(url, "select name from Child")).isEqualTo("b1");
+    }
+
+    private void overwriteAnotherCommit() {
+        write(session -> {
+            session.find(Line.class, 2L).name += "1";
+            write(other -> other.find(Line.class, 2L).name += "2");
+        });
+    }
+}
