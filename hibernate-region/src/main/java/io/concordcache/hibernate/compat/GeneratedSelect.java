@@ -96,7 +96,8 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
 
     /** Returns whether a statement is a select that Hibernate has generated, without a locking clause. */
     public static boolean isPlain(JdbcOperationQuery statement) {
-        return QueryInternals.mappingProducer(statement) instanceof GeneratedSelect
+        return Coupling.MAPPING_PRODUCER.isMemberOf(statement)
+                && QueryInternals.mappingProducer(statement) instanceof GeneratedSelect
                 && !statement.getSqlString().contains(" for ")
                 && !statement.getSqlString().contains(" lock in ");
     }
