@@ -27,7 +27,6 @@ import io.concordcache.raft.store.MissReason;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.hibernate.cache.CacheException;
@@ -410,7 +409,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private @Nullable Bytes encodeWrite(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
-        return value == null || !cachesWrites() || readsOtherValues(session, ((RegionKey) key).entity())
+        return value == null
+                        || !cachesWrites()
+                        || !TransactionSync.of(session).locks().acceptsFills()
+                        || readsOtherValues(session, ((RegionKey) key).entity())
                 ? null
                 : context().values().write(region.getName(), tag.get(), value);
     }
@@ -448,7 +450,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** A refresh or a pessimistic lock may have found that the row differs. A commit evicts it in any case. */
     private void evictOnRollback(SharedSessionContractImplementor session, Object key) {
-        TransactionSync.of(session).onRollback(() -> region.evictStale(List.of(bytes(key))));
+        TransactionSync.of(session).evictOnRollback(handle(), bytes(key));
     }
 
     @Override

@@ -285,6 +285,10 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
         EntityPersister wanted = persister(key);
+        if (TransactionSync.of(session).reads().takePersisted(wanted, ((RegionKey) key).id())) {
+            counters().miss(MissReason.ABSENT); // as EntityHitCheck would find from the stack
+            return null;
+        }
         Object value = super.get(session, key);
         return value == null
                         || !wanted.isInherited()

@@ -75,10 +75,7 @@ public final class StaleEntryEvictor {
             evict(entity, entity.getIdentifier(locking.getEntity(), session));
         }
         // A batch names at most one of its rows.
-        TransactionSync.of(session)
-                .locks()
-                .changedKeys()
-                .forEach((region, keys) -> ((BaseRegion) region).evictStale(keys));
+        TransactionSync.of(session).locks().evictChanged();
     }
 
     private void evict(EntityPersister entity, Object id) {

@@ -118,6 +118,11 @@ enum Coupling {
     AUXILIARY_COLUMN(Need.FROM_7_4, "mapping.RootClass#getAuxiliaryColumn/1"),
     AUXILIARY_MAPPING(Need.FROM_7_4, "metamodel.mapping.EntityMappingType#getAuxiliaryMapping/0"),
 
+    COMPLETION_CALLBACKS(
+            Need.SPEED,
+            "engine.internal.AbstractTransactionCompletionProcessQueue#processes",
+            "engine.spi.ActionQueue$AbstractTransactionCompletionProcessQueue#processes"),
+    INSERTED_KEYS(Need.SPEED, "engine.internal.StatefulPersistenceContext#insertedKeysMap"),
     NATURAL_ID_CHECK(Need.SPEED, "engine.spi.NaturalIdResolutions#cacheResolutionFromLoad/3"),
     MULTI_NATURAL_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiNaturalIdLoader#multiLoad/3"),
     BEFORE_COMPLETION(Need.SPEED, "resource.jdbc.spi.JdbcSessionOwner#beforeTransactionCompletion/0"),
@@ -137,7 +142,7 @@ enum Coupling {
         GRAPH_FLUSH,
         /** The application has wrapped the region factory in its own. */
         WRAPPED_FACTORY,
-        /** Never: its absence costs only round trips. */
+        /** Never: its absence costs only round trips or memory. */
         SPEED
     }
 

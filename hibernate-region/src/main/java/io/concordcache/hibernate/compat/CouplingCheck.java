@@ -64,7 +64,7 @@ public final class CouplingCheck {
         List<String> optional = Coupling.missing(Coupling.Need.SPEED);
         if (!optional.isEmpty()) {
             LOG.warn(
-                    "The second-level cache needs more round trips, because Hibernate {} lacks {}. The supported versions are {}",
+                    "The second-level cache needs more round trips or memory, because Hibernate {} lacks {}. The supported versions are {}",
                     HibernateVersion.CURRENT,
                     optional,
                     HibernateVersion.SUPPORTED);

@@ -29,7 +29,7 @@ final class Members {
         }
     }
 
-    private static Optional<Member> find(Class<?> owner, String signature) {
+    static Optional<Member> find(Class<?> owner, String signature) {
         String[] parts = signature.split("/", 2);
         Stream<? extends Member> candidates;
         if (parts.length == 1) {

@@ -365,7 +365,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     @Override
     public final void evictStale(List<Bytes> keys) {
         if (isUsable() && !keys.isEmpty()) {
-            keys.forEach(this::offerEviction);
+            writer().discardAll(keys);
             writer().awaitPending(keys.get(keys.size() - 1), BestEffort::await);
         }
     }

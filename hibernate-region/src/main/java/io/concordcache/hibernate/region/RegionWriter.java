@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** Sends the best-effort writes of one open region, and tracks them while they are in flight. Thread-safe. */
 public final class RegionWriter {
     private static final CompletableFuture<List<Outcome>> DONE = CompletableFuture.completedFuture(List.of());
+    private static final int MIN_BATCH = 100;
+    private static final int MAX_BATCH = 1_000;
 
     private final StoreConnection store;
     private final RegionHandle region;
@@ -145,6 +147,28 @@ public final class RegionWriter {
         }
     }
 
+    /** As {@link #discard}, for distinct keys. Many are sent in batches, and awaited. */
+    void discardAll(List<Bytes> keys) {
+        if (keys.size() < MIN_BATCH) {
+            keys.forEach(this::discard);
+            return;
+        }
+        store.loads().flush();
+        keys.forEach(this::forgetSent);
+        for (int from = 0; from < keys.size() && store.isUsable(region); from += MAX_BATCH) {
+            List<Bytes> part = keys.subList(from, Math.min(keys.size(), from + MAX_BATCH));
+            CompletableFuture<List<Outcome>> batch = store.store()
+                    .submit(new Command.Batch(
+                            region.cacheId(), part.stream().map(this::eviction).toList()));
+            if (!BestEffort.await(batch)) {
+                return; // the store is slow, and the next failure tries again
+            }
+            if (batch.isCompletedExceptionally()) {
+                part.forEach(this::discard); // one oversized key fails the whole batch
+            }
+        }
+    }
+
     /** Tracks a command while it is in flight. Returns false if it was dropped. */
     private boolean track(
             Bytes key,
@@ -180,7 +204,7 @@ public final class RegionWriter {
         return store.store().submit(eviction(key));
     }
 
-    private Command eviction(Bytes key) {
+    private Command.Write eviction(Bytes key) {
         return new Command.Write(region.cacheId(), key, Condition.PRESENT, Mutation.EVICT);
     }
 

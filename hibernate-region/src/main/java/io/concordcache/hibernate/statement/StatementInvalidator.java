@@ -179,7 +179,9 @@ public final class StatementInvalidator implements StatementListener {
                     && write.writer().kind() == Role.Kind.ENTITY) {
                 write.locks().rows().recordInsert(context.handleOf(each.role()));
             }
-            if (!ownEntries.lockIfOwnEntry(write, each) && !isCoveredByKeyTable(write, each)) {
+            if (!write.locks().isEscalated(context.handleOf(each.role()))
+                    && !ownEntries.lockIfOwnEntry(write, each)
+                    && !isCoveredByKeyTable(write, each)) {
                 unreported.add(each);
             }
         }
@@ -207,6 +209,9 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     private void lockCascades(WriteContext write, RowWrite rows, CascadeGraph graph) {
+        if (graph.from(rows.change().table()).isEmpty()) {
+            return;
+        }
         CascadeWalk walk = new CascadeWalk(write, graph);
         for (Cascade rule : walk.rulesOf(rows)) {
             graph.closureOf(rule.effect()).forEach(effect -> recordChange(write.session(), effect.table()));

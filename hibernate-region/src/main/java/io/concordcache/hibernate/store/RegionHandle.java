@@ -3,6 +3,7 @@ package io.concordcache.hibernate.store;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.StoreException;
+import java.util.List;
 import org.hibernate.cache.CacheException;
 
 /** The operations on a region that the store connection and transactions need. Compared by identity. */
@@ -36,6 +37,9 @@ public interface RegionHandle {
 
     /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
     void invalidate(Bytes key);
+
+    /** Evicts distinct entries that the database has contradicted, and waits a bounded time. Does nothing in an outage. */
+    void evictStale(List<Bytes> keys);
 
     /** Lets this node cache loads again at once, after it has cleared the region or a role in it. */
     void afterClear();

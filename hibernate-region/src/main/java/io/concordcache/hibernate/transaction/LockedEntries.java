@@ -38,6 +38,8 @@ final class LockedEntries {
     /** The same holds for this many keys, in the order in which they were locked. */
     private int discarded;
 
+    private boolean acceptsFills = true;
+
     /** Returns whether the key is new. */
     boolean add(LockTarget place) {
         refreshed.remove(place);
@@ -47,6 +49,11 @@ final class LockedEntries {
 
     void remove(LockTarget place) {
         fills.remove(place);
+    }
+
+    void removeAll(Set<RoleHandle> roles) {
+        fills.keySet().removeIf(place -> roles.contains(place.role()));
+        versions.keySet().retainAll(fills.keySet());
     }
 
     boolean contains(LockTarget place) {
@@ -63,7 +70,7 @@ final class LockedEntries {
 
     /** Replaces the state of a locked key, and returns whether there is one now. */
     boolean fill(LockTarget place, @Nullable Bytes value) {
-        Bytes last = refreshed.getOrDefault(place, value);
+        Bytes last = acceptsFills ? refreshed.getOrDefault(place, value) : null;
         return fills.replace(place, Optional.ofNullable(last)) != null && last != null;
     }
 
@@ -91,6 +98,20 @@ final class LockedEntries {
 
     void discardFills(RoleHandle role) {
         withoutFills.add(role);
+    }
+
+    /** Keeps the transaction from caching anything that it has written or will write. */
+    void stopFilling() {
+        if (acceptsFills) {
+            acceptsFills = false;
+            fills.replaceAll((place, value) -> Optional.empty());
+            refreshed.clear();
+            flushed.clear();
+        }
+    }
+
+    boolean acceptsFills() {
+        return acceptsFills;
     }
 
     void discardFillsSoFar() {
@@ -128,5 +149,6 @@ final class LockedEntries {
         versions.clear();
         withoutFills.clear();
         discarded = 0;
+        acceptsFills = true;
     }
 }

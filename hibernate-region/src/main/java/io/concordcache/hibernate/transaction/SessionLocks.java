@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -57,6 +56,7 @@ public final class SessionLocks {
     private final Supplier<SessionConnection> connection;
 
     private final RoleLocks roles;
+    private final BatchLimiter batch;
     private final ConditionalLocks conditional = new ConditionalLocks();
     private final SessionRows rows;
 
@@ -85,6 +85,7 @@ public final class SessionLocks {
         this.store = store;
         this.transaction = transaction;
         this.roles = new RoleLocks(store.clearer());
+        this.batch = new BatchLimiter(session, items);
         this.rows = new SessionRows(session);
         this.lock = new TransactionLock(
                 session, store, this::allLocks, role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
@@ -166,8 +167,33 @@ public final class SessionLocks {
 
     private void beforeStatement() {
         if (purpose == Purpose.WRITE) {
+            limitSize();
             lock.beforeStatement();
         }
+    }
+
+    /** Waits for the end of {@link #collect}, which may revert a role's lock. Without a transaction, Hibernate's callbacks release the locks. */
+    private void limitSize() {
+        if (mode == Mode.PER_CHANGE || collected != null) {
+            return;
+        }
+        if (batch.hasTooManyKeys()) {
+            batch.escalate(role -> lockAll(role, ClearCause.TOO_MANY_ROWS));
+        }
+        if (batch.dropCallbacksIfDue()) {
+            transaction.get().writers().forEach(each -> each.items.stopFilling());
+        }
+        lock.renew(batch.escalated());
+    }
+
+    /** Returns whether the transaction has so many keys that it locks the role instead. */
+    public boolean isEscalated(RoleHandle role) {
+        return batch.escalated().contains(role);
+    }
+
+    /** Returns false if the transaction is too large to cache what it writes. */
+    public boolean acceptsFills() {
+        return items.acceptsFills();
     }
 
     /** Acquires the locks that {@code locking} requests, with one command at most. */
@@ -306,13 +332,14 @@ public final class SessionLocks {
         }
         LockTarget place = new LockTarget(role, key);
         transaction.get().addWriter(this);
-        boolean isNew = items.add(place);
+        boolean isNew = !isEscalated(role) && items.add(place);
         if (isNew && connection.get().isExposed() && !Callers.isCommit()) {
             discardFillsSoFar();
         }
         if (isNew) {
             requestKey(place);
         }
+        limitSize();
     }
 
     /** Returns false for a stateful session without a transaction, which locks only to refresh. */
@@ -467,11 +494,12 @@ public final class SessionLocks {
         items.recordVersion(new LockTarget(role, key), rowVersion);
     }
 
-    /** Returns the keys and query spaces that the transaction has changed so far. */
-    public Map<RegionHandle, List<Bytes>> changedKeys() {
-        return allLocks().keys().stream()
-                .collect(Collectors.groupingBy(
-                        LockTarget::region, Collectors.mapping(LockTarget::key, Collectors.toList())));
+    /** Evicts the keys and query spaces that the transaction has changed so far, because the database has contradicted one of them. */
+    public void evictChanged() {
+        StaleKeys stale = new StaleKeys(store);
+        batch.escalated().forEach(stale::addAll);
+        allLocks().keys().forEach(stale::add);
+        stale.evict();
     }
 
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
@@ -570,6 +598,7 @@ public final class SessionLocks {
     private void reset() {
         lock.reset();
         items.clear();
+        batch.reset();
 
         roles.restore(Map.of());
         conditional.clear();

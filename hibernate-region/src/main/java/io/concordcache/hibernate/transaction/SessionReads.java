@@ -88,6 +88,7 @@ public final class SessionReads {
 
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
+    private @Nullable Object persisted;
     private @Nullable Find find;
     private @Nullable Samples samples;
     private LoadEventListener.@Nullable LoadType loadType;
@@ -115,6 +116,7 @@ public final class SessionReads {
     void reset() {
         sendLoads();
         regions.clear();
+        persisted = null;
         deferredLoads = null;
         collectionCosts = null;
         loads = 0;
@@ -186,6 +188,22 @@ public final class SessionReads {
     /** Returns the type of the innermost load by id that is in progress, or null. */
     public LoadEventListener.@Nullable LoadType loadType() {
         return loadType;
+    }
+
+    public void setPersisted(Object instance) {
+        persisted = instance;
+    }
+
+    /** Returns true once, if a lookup outside any load is for the last argument of {@code persist}. */
+    public boolean takePersisted(EntityPersister entity, Object id) {
+        Object instance = persisted;
+        persisted = null;
+        return instance != null
+                && loadType == null
+                && query == null
+                && multiLoad == null
+                && instance.getClass() == entity.getMappedClass()
+                && id.equals(entity.getIdentifier(instance, session));
     }
 
     public @Nullable Find find() {

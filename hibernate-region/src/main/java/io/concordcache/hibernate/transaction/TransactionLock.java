@@ -14,6 +14,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class TransactionLock {
     /** A stateless session may change more rows than one command can lock within the operation timeout. */
     private static final int KEYS_PER_COMMAND = 1_000;
+
+    private static final int RENEWALS_PER_TIMEOUT = 20;
 
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
@@ -49,6 +52,7 @@ final class TransactionLock {
     private long lockGeneration;
 
     private long lockedAtNanos;
+    private long lastRequestNanos;
 
     /**
      * Set once the transaction continues without a lock because the store was unavailable. No further locks are
@@ -127,6 +131,22 @@ final class TransactionLock {
                 }
             }
             isPostponed = false;
+        }
+    }
+
+    /** Keeps a held lock from expiring, as each new key would, while the session writes roles that it has locked instead of their keys. */
+    void renew(Set<RoleHandle> escalated) {
+        if (isHeld()
+                && !escalated.isEmpty()
+                && (lockGeneration != store.generation()
+                        || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastRequestNanos)
+                                > timeoutMillis() / RENEWALS_PER_TIMEOUT)) {
+            acquireOrProceed(new LockRequest(
+                    escalated.stream()
+                            .map(role -> new LockTarget(role, role.marker()))
+                            .toList(),
+                    Map.of(),
+                    List.of()));
         }
     }
 
@@ -264,6 +284,7 @@ final class TransactionLock {
 
     private List<ConflictCheck> acquire(LockId id, LockRequest request, @Nullable EarlyLock sent) {
         long began = System.nanoTime();
+        lastRequestNanos = began;
         try {
             return sent != null && sent.satisfies(request)
                     ? List.of()

@@ -1,16 +1,17 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the begin and end of a session's transactions to its locks and its reads. Confined to the session's thread. */
 public final class TransactionSync implements CacheTransactionSynchronization {
@@ -20,9 +21,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private final SessionLocks locks;
     private final LoadOrigin origin;
     private final SessionReads reads;
-    private final List<Runnable> rollbackActions = new ArrayList<>();
+    private final StoreConnection store;
     private final SessionConnection connection;
     private SharedTransaction<SessionLocks> own;
+    private @Nullable StaleKeys evictedByRollback;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
@@ -30,6 +32,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions,
             DatabaseTraits database) {
         this.session = session;
+        this.store = store;
 
         this.jtaTransactions = jtaTransactions;
         own = new SharedTransaction<>(store.nowAfterOwnUnlocks());
@@ -69,10 +72,18 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return connection().view();
     }
 
-    /** Runs an action if the current transaction is rolled back. Does nothing unless locks are deferred to the commit. */
-    public void onRollback(Runnable action) {
-        if (locks.isDeferred()) {
-            rollbackActions.add(action);
+    /** Evicts a locked key if the current transaction is rolled back. Does nothing unless locks are deferred to the commit. */
+    public void evictOnRollback(RoleHandle role, Bytes key) {
+        if (!locks.isDeferred()) {
+            return;
+        }
+        if (evictedByRollback == null) {
+            evictedByRollback = new StaleKeys(store);
+        }
+        if (locks.isEscalated(role)) {
+            evictedByRollback.addAll(role);
+        } else {
+            evictedByRollback.add(new LockTarget(role, key));
         }
     }
 
@@ -147,12 +158,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     @Override
     public void transactionCompleted(boolean successful) {
+        boolean sendsLoads = successful && locks.acceptsFills(); // the store would refuse most of a batch job's
         locks.complete(successful);
-        reads.afterCompletion(successful);
-        if (!successful) {
-            rollbackActions.forEach(Runnable::run);
+        reads.afterCompletion(sendsLoads);
+        if (!successful && evictedByRollback != null) {
+            evictedByRollback.evict();
         }
-        rollbackActions.clear();
+        evictedByRollback = null;
         locks.onLeave();
         connection.afterCompletion();
         reads.reset();
