@@ -4,26 +4,34 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a limited number of tasks at a time on borrowed threads. A task that has stalled no longer counts against the limit, because it may be
  * waiting for a queued one. At most {@value #MAX_STALLED} threads are added for that. Beyond them, one is added only after a second in which no
- * task has begun or ended, which may be a deadlock. No more than {@value #MAX_THREADS} tasks ever run at a time, so a task that others wait for
- * needs another executor. Callers bound the queue. Thread-safe.
+ * task has begun or ended, which may be a deadlock, up to {@value #MAX_THREADS} in all. While those are blocked, each kind of task that none of
+ * them runs gets one of {@value #MAX_RESERVED} reserved threads. A lasting standstill is logged. Callers bound the queue. Thread-safe.
  */
 public final class LimitedExecutor implements Executor {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long REPORT_SECONDS = 4;
+    private static final int MAX_RESERVED = 64;
     private static final int MAX_STALLED = 64;
     private static final int MAX_THREADS = 256;
 
+    private final String subject;
     private final Executor threads;
     private final int limit;
     private final long stallNanos;
@@ -31,17 +39,42 @@ public final class LimitedExecutor implements Executor {
     // Guarded by this.
     private final Deque<Runnable> queue = new ArrayDeque<>();
     private final Set<Worker> counted = new HashSet<>();
-    private final Set<Worker> workers = new HashSet<>();
+    private final Set<Worker> workers = new LinkedHashSet<>();
+    private final Set<Worker> reserved = new HashSet<>();
     private long progressNanos;
     private boolean isWatched;
+    private long nextReportNanos = System.nanoTime();
+
+    /** When the queue formed, or a task from its head ended. Tasks that pass the queue must not hide a standstill. */
+    private long advanceNanos;
+
+    private record ClassifiedTask(Runnable task, IntSupplier kind, long queuedNanos) implements Runnable {
+        @Override
+        public void run() {
+            task.run();
+        }
+
+        boolean isStarved(long now) {
+            return now - queuedNanos >= STARVED_NANOS;
+        }
+    }
+
+    private record Standstill(Thread blocked, int threads, int queued) {}
+
+    /** Creates an executor for tasks that run no application code. */
+    public LimitedExecutor(Executor threads, int limit, Duration stallTime) {
+        this("internal tasks", threads, limit, stallTime);
+    }
 
     /**
      * Creates an executor that holds no thread while it is idle.
      *
+     * @param subject names the tasks in the log, in the plural
      * @param threads has a thread for each task, until it is shut down
      * @param stallTime the running time after which a task has stalled
      */
-    public LimitedExecutor(Executor threads, int limit, Duration stallTime) {
+    public LimitedExecutor(String subject, Executor threads, int limit, Duration stallTime) {
+        this.subject = subject;
         this.threads = threads;
         this.limit = limit;
         this.stallNanos = stallTime.toNanos();
@@ -55,8 +88,18 @@ public final class LimitedExecutor implements Executor {
         if (room() <= 0 && !isWatched) {
             borrowThread(this::watch);
             isWatched = true;
+            advanceNanos = System.nanoTime();
         }
         queue.add(task);
+    }
+
+    /**
+     * Queues a task that blocked tasks of other kinds may be waiting for. Either all tasks of an executor have a kind, or none.
+     *
+     * @param kind is equal for tasks that are likely to block alike; may change, and must not block
+     */
+    public void execute(Runnable task, IntSupplier kind) {
+        execute(new ClassifiedTask(task, kind, System.nanoTime()));
     }
 
     private int room() {
@@ -78,34 +121,44 @@ public final class LimitedExecutor implements Executor {
     }
 
     private void watch() {
-        boolean hasWarned = false;
         do {
             LockSupport.parkNanos(CHECK_NANOS);
             var unused = Thread.interrupted(); // a shutdown must not make this loop spin
-            Thread blocked = hasWarned ? null : blockedAtCeiling();
-            if (blocked != null) {
-                hasWarned = true;
-                warn(blocked);
+            Standstill standstill = takeReport();
+            if (standstill != null) {
+                warn(standstill);
             }
         } while (replaceStalled());
     }
 
-    /** Returns one of the threads if all are blocked and none may be added; otherwise null. */
-    private synchronized @Nullable Thread blockedAtCeiling() {
-        return workers.size() >= MAX_THREADS && isAtStandstill(System.nanoTime())
-                ? workers.iterator().next().thread
-                : null;
+    /** Returns a standstill at most once a minute. */
+    private synchronized @Nullable Standstill takeReport() {
+        long now = System.nanoTime();
+        if (queue.isEmpty()
+                || now - advanceNanos < TimeUnit.SECONDS.toNanos(REPORT_SECONDS)
+                || now - nextReportNanos < 0) {
+            return null;
+        }
+        Thread oldest = workers.isEmpty() ? null : workers.iterator().next().thread;
+        if (oldest == null) {
+            return null;
+        }
+        nextReportNanos = now + TimeUnit.MINUTES.toNanos(1);
+        return new Standstill(oldest, workers.size(), queue.size());
     }
 
-    private static void warn(Thread blocked) {
-        Exception where = new Exception("stack trace of " + blocked.getName());
-        where.setStackTrace(blocked.getStackTrace());
+    private void warn(Standstill standstill) {
+        Exception where = new Exception("stack trace of " + standstill.blocked.getName());
+        where.setStackTrace(standstill.blocked.getStackTrace());
         Log.of(LimitedExecutor.class)
                 .warn(
-                        "All {} threads of an executor are blocked, which is the limit; further tasks wait until one"
-                                + " returns. If this stack trace shows application code, give it a timeout or an"
-                                + " executor of its own",
-                        MAX_THREADS,
+                        "All {} threads for {} are blocked: none has finished for {} s, and {} tasks are queued. If"
+                                + " this stack trace shows application code, give it a timeout or an executor of its"
+                                + " own; otherwise check that the store is available",
+                        standstill.threads,
+                        subject,
+                        REPORT_SECONDS,
+                        standstill.queued,
                         where);
     }
 
@@ -124,25 +177,74 @@ public final class LimitedExecutor implements Executor {
         if (workers.size() < MAX_THREADS && isAtStandstill(now)) {
             start(new Worker(queue::pollLast)); // the oldest tasks are likely to wait as their predecessors do
         }
+        if (room() <= 0 && now - advanceNanos >= STARVED_NANOS) {
+            startStarvedKinds(now);
+        }
         isWatched = !queue.isEmpty();
         return isWatched;
     }
 
+    private void startStarvedKinds(long now) {
+        Set<Integer> running = new HashSet<>();
+        Stream.concat(workers.stream(), reserved.stream()).forEach(worker -> {
+            if (worker.kind != null) {
+                running.add(worker.kind.getAsInt());
+            }
+        });
+        for (Runnable queued : queue) {
+            if (!(queued instanceof ClassifiedTask task) || !task.isStarved(now) || reserved.size() >= MAX_RESERVED) {
+                return;
+            }
+            int kind = task.kind.getAsInt();
+            if (running.add(kind)) {
+                Worker worker = new Worker(() -> pollStarved(kind));
+                worker.kind = task.kind;
+                borrowThread(worker);
+                reserved.add(worker);
+            }
+        }
+    }
+
+    private @Nullable Runnable pollStarved(int kind) {
+        long now = System.nanoTime();
+        for (Iterator<Runnable> tasks = queue.iterator(); tasks.hasNext(); ) {
+            if (tasks.next() instanceof ClassifiedTask task && task.isStarved(now) && task.kind.getAsInt() == kind) {
+                tasks.remove();
+                return task;
+            }
+        }
+        return null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a task's place in the queue
     private synchronized @Nullable Runnable next(Worker worker) {
-        Runnable task = counted.contains(worker) ? worker.source.get() : null;
+        long now = System.nanoTime();
+        boolean isReserved = reserved.contains(worker);
+        if (!isReserved) {
+            progressNanos = now;
+        }
+        if (worker.tookHead) {
+            advanceNanos = now;
+        }
+        Runnable head = queue.peekFirst();
+        Runnable task = isReserved || counted.contains(worker) ? worker.source.get() : null;
         if (task == null) {
             counted.remove(worker);
             workers.remove(worker);
+            reserved.remove(worker);
         }
+        worker.tookHead = task == head;
+        worker.kind = task instanceof ClassifiedTask classified ? classified.kind : null;
         worker.thread = Thread.currentThread();
-        progressNanos = System.nanoTime();
-        worker.taskStartNanos = progressNanos;
+        worker.taskStartNanos = now;
         return task;
     }
 
     private final class Worker implements Runnable {
         private final Supplier<@Nullable Runnable> source;
         private @Nullable Thread thread;
+        private @Nullable IntSupplier kind;
+        private boolean tookHead;
         private long taskStartNanos;
 
         Worker(Supplier<@Nullable Runnable> source) {

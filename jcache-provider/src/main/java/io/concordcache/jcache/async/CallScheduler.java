@@ -64,9 +64,9 @@ public final class CallScheduler {
         this.timeout = timeout;
         this.isInListener = isInListener;
         this.order = newOrder();
-        this.callbacks = threads.blocking(32);
-        this.loadWaiters = threads.blocking(32);
-        this.listeners = threads.blocking(2);
+        this.callbacks = threads.blocking("the loaders and writers of cache '" + cacheName + "'", 32);
+        this.loadWaiters = threads.blocking("calls that await a load of cache '" + cacheName + "'", 32);
+        this.listeners = threads.blocking("calls that await the listeners of cache '" + cacheName + "'", 2);
     }
 
     private KeyOrder newOrder() {
@@ -113,6 +113,7 @@ public final class CallScheduler {
         private final Tracing.@Nullable Step span;
         private final Nesting nesting;
         private final Waiters waiters;
+        private final CallKind kind;
 
         /** The caches whose loaders or writers have led to this call, and so may hold their threads until it completes. */
         private final List<CallScheduler> callers;
@@ -133,6 +134,7 @@ public final class CallScheduler {
             this.tracing = tracing;
             span = tracing == null ? null : tracing.call(operation, cacheName);
             nesting = new Nesting(outer == null ? null : outer.nesting);
+            kind = new CallKind(cacheName, operation, outer == null ? null : outer.kind);
             waiters = new Waiters(threads.awaitedStages, outer == null ? null : outer.waiters);
             if (isInListener.getAsBoolean()) {
                 waiters.addCurrentThread();
@@ -150,7 +152,7 @@ public final class CallScheduler {
 
         /** Returns a future for the result. A wait for it, or for a stage that depends on it, lets this call pass queued ones. */
         public <T extends @Nullable Object> CompletableFuture<T> newResult() {
-            return new CallFuture<>(waiters);
+            return new CallFuture<>(waiters, kind);
         }
 
         private CallScheduler scheduler() {
@@ -192,7 +194,8 @@ public final class CallScheduler {
                     nesting.finish();
                 }
             });
-            threads.stages(nesting).execute(task);
+            kind.addDuration(System.nanoTime() - startNanos);
+            executeAsStage(task);
             waiters.setCompletion(task);
         }
 
@@ -273,7 +276,7 @@ public final class CallScheduler {
 
         /** Runs a step that may call a loader or writer, or wait for the lock that another caller holds for one. */
         public <T extends @Nullable Object> CompletableFuture<T> withCallbacks(Supplier<T> step) {
-            return CompletableFuture.supplyAsync(step, unlessReentrant(callbacks));
+            return CompletableFuture.supplyAsync(kind.addCode(step), unlessReentrant(callbacks));
         }
 
         /** Like {@link #withCallbacks}, for a step that loads this key or waits for its load. */
@@ -281,7 +284,7 @@ public final class CallScheduler {
             if (loading.add(key)) {
                 return withCallbacks(step).whenComplete((value, failure) -> loading.remove(key));
             }
-            return CompletableFuture.supplyAsync(step, unlessReentrant(loadWaiters));
+            return CompletableFuture.supplyAsync(kind.addCode(step), unlessReentrant(loadWaiters));
         }
 
         /** Ends the turn, because a listener may wait for a later call, and then runs the wait for listeners, if any. */
@@ -309,7 +312,11 @@ public final class CallScheduler {
         }
 
         private Executor unlessReentrant(Executor usual) {
-            return on(callers.contains(scheduler()) ? threads.stages(nesting) : usual);
+            return on(callers.contains(scheduler()) ? this::executeAsStage : usual);
+        }
+
+        private void executeAsStage(Runnable task) {
+            threads.stages(nesting).execute(task, kind);
         }
 
         private Executor on(Executor executor) {

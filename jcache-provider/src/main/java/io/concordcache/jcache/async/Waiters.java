@@ -14,14 +14,14 @@ final class Waiters {
     /** The tier of the reserved executor whose task this thread runs. */
     private static final ThreadLocal<@Nullable Integer> CURRENT_TIER = new ThreadLocal<>();
 
-    private final List<Executor> reserved;
+    private final List<? extends Executor> reserved;
 
     // Written under this.
     private volatile int tier;
     private @Nullable Runnable completion;
 
     /** @param outer the waiters of the call that has led to this one, who may be waiting for both */
-    Waiters(List<Executor> reserved, @Nullable Waiters outer) {
+    Waiters(List<? extends Executor> reserved, @Nullable Waiters outer) {
         this.reserved = reserved;
         this.tier = outer == null ? NONE : outer.tier;
     }
