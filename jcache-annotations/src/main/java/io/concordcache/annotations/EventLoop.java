@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.transactions.OffloadExecutor;
+import io.concordcache.transactions.StarvationGuard;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -20,13 +22,19 @@ final class EventLoop {
     private static final int MAX_THREADS = 64;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Not the application's workers, which may all be waiting for these steps. */
-    private static final Executor POOL = new OffloadExecutor(MAX_THREADS, Duration.ofSeconds(5), task -> {
+    private static final ThreadFactory THREADS = task -> {
         Thread thread = new Thread(null, task, "jcache-annotations-offload", 0, false);
         thread.setContextClassLoader(null);
         thread.setDaemon(true);
         return thread;
-    });
+    };
+
+    /** Not the application's workers, which may all be waiting for these steps. */
+    private static final Executor POOL = new StarvationGuard(
+            "cache calls from event loops",
+            new OffloadExecutor(MAX_THREADS, Duration.ofSeconds(5), THREADS),
+            MAX_THREADS,
+            THREADS);
 
     /** The tasks that have been sent to event loops, and have not begun. */
     private static final Map<Runnable, VertxContext> SENT = new ConcurrentHashMap<>();

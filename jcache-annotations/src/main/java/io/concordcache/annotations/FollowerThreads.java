@@ -1,11 +1,11 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.StarvationGuard;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -14,14 +14,16 @@ import java.util.stream.Stream;
  * or wait for use the pool of the next tier, so they are not queued behind those threads.
  */
 final class FollowerThreads {
-    private static final System.Logger LOG = System.getLogger(FollowerThreads.class.getName());
     private static final int THREADS = 64;
     private static final int MAX_THREADS = 256;
     private static final int TIERS = 8;
     private static final long KEEP_ALIVE_MILLIS = 100;
-    private static final AtomicLong NEXT_WARNING_NANOS = new AtomicLong(System.nanoTime());
     private static final List<ForkJoinPool> POOLS =
             Stream.generate(FollowerThreads::newPool).limit(TIERS).toList();
+    private static final List<StarvationGuard> GUARDS = POOLS.stream()
+            .map(pool -> new StarvationGuard(
+                    "resumed @ComputeOnce calls", pool, THREADS, FollowerThreads::newReservedThread))
+            .toList();
 
     private FollowerThreads() {}
 
@@ -34,10 +36,7 @@ final class FollowerThreads {
                 0,
                 MAX_THREADS,
                 1,
-                saturated -> {
-                    warn();
-                    return true; // the wait proceeds without a replacement
-                },
+                saturated -> true, // the wait proceeds without a replacement
                 KEEP_ALIVE_MILLIS,
                 TimeUnit.MILLISECONDS);
     }
@@ -48,16 +47,11 @@ final class FollowerThreads {
         return thread;
     }
 
-    private static void warn() {
-        long now = System.nanoTime();
-        long due = NEXT_WARNING_NANOS.get();
-        if (now - due >= 0 && NEXT_WARNING_NANOS.compareAndSet(due, now + TimeUnit.MINUTES.toNanos(1))) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "All " + MAX_THREADS + " threads that resume @ComputeOnce calls are blocked, which is the limit;"
-                            + " further calls wait until one returns. Give stages that block an executor of their own",
-                    new Exception("stack trace of a blocked thread"));
-        }
+    private static Thread newReservedThread(Runnable task) {
+        Thread thread = new Thread(null, task, "jcache-annotations-follower", 0, false);
+        thread.setContextClassLoader(null);
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Returns the tier for the calls that the current thread makes or waits for. */
@@ -66,7 +60,7 @@ final class FollowerThreads {
         return own == null ? 0 : Math.min(POOLS.indexOf(own) + 1, TIERS - 1);
     }
 
-    static void execute(int tier, Runnable task) {
-        POOLS.get(tier).execute(task);
+    static void execute(int tier, int kind, Runnable task) {
+        GUARDS.get(tier).execute(task, kind);
     }
 }

@@ -5,9 +5,11 @@ import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.transactions.OffloadExecutor;
+import io.concordcache.transactions.StarvationGuard;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -51,6 +53,8 @@ public final class CachingPostProcessor
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
     private final OffloadExecutor pool;
 
+    private final StarvationGuard guardedPool;
+
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
 
@@ -59,11 +63,13 @@ public final class CachingPostProcessor
         this.beans = beans;
         this.errors = ErrorPolicy.of(environment);
         this.transactions = new TransactionTracker(environment, () -> springHandler.get(), guards);
-        this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, task -> {
+        ThreadFactory threads = task -> {
             Thread thread = DetachedContext.thread("concord-spring", task);
             thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
             return thread;
-        });
+        };
+        this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, threads);
+        this.guardedPool = new StarvationGuard("asynchronous calls of Spring caches", pool, MAX_THREADS, threads);
     }
 
     /** Before other post-processors, whose creation may need the interceptors. */
@@ -113,7 +119,11 @@ public final class CachingPostProcessor
         if (bean instanceof JCacheCacheManager original
                 && original.getCacheManager() instanceof ConcordCacheManager concord) {
             SpringCacheManager manager = new SpringCacheManager(
-                    original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pool);
+                    original,
+                    concord,
+                    beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
+                    transactions,
+                    guardedPool);
             managers.put(name, manager);
             resultTypes.addManager(name, concord);
             transactions.coordinator().register(concord);
