@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Loads Ehcache and hibernate-jcache from copied jars. On the class path, they would change Hibernate's choice of a region factory. */
-final class EhcacheLoader implements AutoCloseable {
+public final class EhcacheLoader implements AutoCloseable {
     private final URLClassLoader loader;
 
-    EhcacheLoader() throws IOException {
+    public EhcacheLoader() throws IOException {
         loader = new URLClassLoader(
                 new URL[] {jar("cache-api"), jar("ehcache"), jar("hibernate-jcache")},
                 getClass().getClassLoader());
@@ -21,7 +21,7 @@ final class EhcacheLoader implements AutoCloseable {
     }
 
     /** Returns the settings of one session factory, which closes the cache manager. The caches have no size limit or expiry. */
-    Map<String, ?> settings() throws ReflectiveOperationException {
+    public Map<String, ?> settings() throws ReflectiveOperationException {
         Object provider = create("org.ehcache.jsr107.EhcacheCachingProvider");
         return Map.of(
                 "hibernate.cache.region.factory_class",
