@@ -162,8 +162,8 @@ public final class DomainReader {
         }
         int statements = walk.finish();
         EntityPersister entity = key.entity();
-        return statements == 0
-                || (statements == 1 && !new PendingLoads(session, key).isInBatch())
+        return walk.isFree()
+                || (statements <= 1 && new PendingLoads(session, key).isAlone())
                 || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
     }
 }

@@ -37,12 +37,20 @@ final class PendingLoads {
         this.key = key;
     }
 
-    /** Returns whether a miss would share its statement with other loads. */
+    /** Returns whether a miss may share its statement with other loads. */
     boolean isInBatch() {
         return multiLoad() != null || subselect() != null || batchSize() > 1;
     }
 
-    /** Returns the identifiers of that statement; with batch fetching, of more statements the more round trips there have been. */
+    /** Returns whether a miss would load only this key. Unlike {@link #isInBatch}, this searches the batch fetch queue. */
+    boolean isAlone() {
+        return multiLoad() == null
+                && subselect() == null
+                && (batchSize() <= 1
+                        || queued(2).stream().filter(Objects::nonNull).count() < 2);
+    }
+
+    /** Returns the identifiers of a shared statement; with batch fetching, of more statements the more round trips there have been. */
     List<?> takeBatch(long roundTrips) {
         SessionReads.MultiLoad multiLoad = multiLoad();
         if (multiLoad != null) {

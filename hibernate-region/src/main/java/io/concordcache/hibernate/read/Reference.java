@@ -18,10 +18,18 @@ record Reference(
         @Nullable Object id,
         FetchTree fetches,
         @Nullable Step path) {
-    record Step(ModelPart association, @Nullable Step previous) {}
+    /** @param isSeparate whether a miss of the owner would also load the association with a statement of its own */
+    record Step(
+            ModelPart association,
+            boolean isSeparate,
+            @Nullable Step previous) {}
 
     static Reference to(RegionKey key) {
         return new Reference(key.entity(), key.collection(), key.parts(), FetchTree.EMPTY, null);
+    }
+
+    boolean isSeparate() {
+        return path != null && path.isSeparate;
     }
 
     boolean isReachedBy(ModelPart association) {

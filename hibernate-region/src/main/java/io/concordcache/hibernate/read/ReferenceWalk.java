@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows references through the cache as Hibernate is about to. It prefetches each level in one round trip, and counts the SQL
- * statements that the absent entries would cost. Used once, on the session's thread.
+ * statements that the absent entries would cost, except those that a miss would run after its first. Used once, on the session's thread.
  */
 final class ReferenceWalk {
     private static final int KEYS_PER_REQUEST = 1_024;
@@ -76,6 +76,12 @@ final class ReferenceWalk {
     /** Null unless the walk also reads the values, for a fetch plan. */
     private @Nullable PlannedValues planned;
 
+    /** Null until a separately loaded association needs SQL. */
+    private @Nullable SeparateLoads separateLoads;
+
+    /** Null unless the walk starts at the value of one entity. */
+    private @Nullable EntityPersister rootEntity;
+
     private int statements;
 
     private ReferenceWalk(
@@ -117,6 +123,7 @@ final class ReferenceWalk {
     /** Starts at a value that has been read. */
     void addReferencesOf(RegionKey key, Object value) {
         visited.add(key.bytes());
+        rootEntity = key.entity();
         boolean isOneOfMany =
                 References.hasSubselects(session, key.entity()) && new PendingLoads(session, key).isInBatch();
         References.scan(Reference.to(key), value, isOneOfMany, session, this::add);
@@ -133,7 +140,7 @@ final class ReferenceWalk {
                 || (reference.fetches().isRequired()
                         && entity != null
                         && !sessionAllows(entity, id, reference.fetches()))) {
-            count(1, owner);
+            count(1, reference, owner);
         } else if (planned != null && reference.fetches() == FetchTree.OMITTED) {
             planned.omit(reference);
         } else if (entity == null) {
@@ -141,14 +148,14 @@ final class ReferenceWalk {
             boolean isFiltered = session.getLoadQueryInfluencers().hasEnabledFilters()
                     && collection.isAffectedByEnabledFilters(session);
             if (!collection.hasCache() || isFiltered) {
-                addUncached(collection.getRole(), id, owner);
+                addUncached(reference, collection.getRole(), id, owner);
             } else if (collection.getCacheAccessStrategy() instanceof CachedRole role) {
                 addCached(new Target(
                         reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()), owner));
             }
         } else if (!reference.fetches().isEmpty() || !isInSession(entity, id)) {
             if (!entity.canReadFromCache()) {
-                addUncached(entity.getRootEntityName(), id, owner);
+                addUncached(reference, entity.getRootEntityName(), id, owner);
             } else if (entity.getCacheAccessStrategy() instanceof CachedRole role) {
                 addCached(new Target(
                         reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()), owner));
@@ -156,9 +163,9 @@ final class ReferenceWalk {
         }
     }
 
-    private void addUncached(String role, Object id, @Nullable Target owner) {
+    private void addUncached(Reference reference, String role, Object id, @Nullable Target owner) {
         if (visited.add(List.of(role, id))) {
-            count(1, owner);
+            count(1, reference, owner);
         }
     }
 
@@ -173,25 +180,48 @@ final class ReferenceWalk {
         boolean keepsCost = planned == null && target.isEagerCollection();
         Integer known = keepsCost ? TransactionSync.of(session).reads().collectionCost(target.key) : null;
         if (known != null) {
-            count(known, target.owner);
+            count(known, target.reference, target.owner);
         } else if (!fetches.isPlan() && FetchPlans.affect(session, target.reference.entity())) {
             // Loading an element alone would apply the plan to it, which may take further statements.
-            count(target.reference.path() != null && target.isOneOfMany() ? 2 : 1, target.owner);
+            count(target.reference.path() != null && target.isOneOfMany() ? 2 : 1, target.reference, target.owner);
         } else if (target.role.isReadable(session, target.key, target.reference.entity())) {
             if (keepsCost) {
                 collectionCosts.put(target.key, 0);
             }
             queue.add(target);
         } else {
-            count(1, target.owner);
+            count(1, target.reference, target.owner);
         }
     }
 
-    private void count(int more, @Nullable Target below) {
-        statements += more;
-        for (Target each = below; each != null; each = each.owner) {
+    private void countLoad(Target target) {
+        collectionCosts.computeIfPresent(target.key, (key, cost) -> cost + 1);
+        count(1, target.reference, target.owner);
+    }
+
+    private void count(int more, Reference reference, @Nullable Target owner) {
+        int charged = chargeToOwner(more, reference);
+        for (Target each = owner; each != null; each = each.owner) {
             collectionCosts.computeIfPresent(each.key, (key, cost) -> cost + more);
+            charged = chargeToOwner(charged, each.reference);
         }
+        statements += charged;
+    }
+
+    /** Returns how many of the statements below a reference count against its owner. */
+    private int chargeToOwner(int cost, Reference reference) {
+        if (cost == 0 || planned != null || !reference.isSeparate()) {
+            return cost;
+        }
+        if (separateLoads == null) {
+            separateLoads = new SeparateLoads(session, rootEntity);
+        }
+        return separateLoads.add(reference);
+    }
+
+    /** Returns whether a hit costs no more than its part of a statement that loads several roots. */
+    boolean isFree() {
+        return statements == 0 && (separateLoads == null || !separateLoads.areShareable());
     }
 
     /** Returns false for an identifier with an association, which assembling it would load. */
@@ -235,7 +265,7 @@ final class ReferenceWalk {
         while (advance()) {
             prefetch();
         }
-        remote.forEach(abandoned -> count(1, abandoned));
+        remote.forEach(this::countLoad);
         collectionCosts.forEach(
                 (key, cost) -> TransactionSync.of(session).reads().recordCollectionCost(key, cost));
         return statements;
@@ -274,7 +304,7 @@ final class ReferenceWalk {
     private void countAbsent(Target target) {
         if (!expand(target)) { // unless it has just arrived
             target.role.region().writer().forgetSent(target.key);
-            count(1, target);
+            countLoad(target);
         }
     }
 

@@ -81,6 +81,12 @@ public final class References {
         return ModelInternals.isEntityInCollection(part);
     }
 
+    private static boolean isEagerWithoutJoin(ModelPart part) {
+        return part instanceof AttributeMapping attribute
+                && attribute.getMappedFetchOptions().getTiming() == FetchTiming.IMMEDIATE
+                && attribute.getMappedFetchOptions().getStyle() != FetchStyle.JOIN;
+    }
+
     static boolean hasAssociation(Type type) {
         return type.isAssociationType()
                 || (type.isComponentType()
@@ -158,7 +164,8 @@ public final class References {
             scanAttributes(embedded.getEmbeddableTypeDescriptor(), parts, fetches.below(part));
         } else if (fetches.contains(part)
                 || ((isEager(part) || isSubselect(part)) && !owner.isReachedBy(part))) { // a join follows no cycle
-            report(part, state, fetches.below(part));
+            boolean isSeparate = !fetches.contains(part) && isEagerWithoutJoin(part);
+            report(new Reference.Step(part, isSeparate, owner.path()), state, fetches.below(part));
         }
     }
 
@@ -168,8 +175,8 @@ public final class References {
                 && subselects.effectiveSubselectFetchEnabled(plural.getCollectionDescriptor());
     }
 
-    private void report(ModelPart part, @Nullable Object state, FetchTree fetches) {
-        Reference.Step path = new Reference.Step(part, owner.path());
+    private void report(Reference.Step path, @Nullable Object state, FetchTree fetches) {
+        ModelPart part = path.association();
         if (ModelInternals.isOneToOne(part) && part instanceof EntityValuedModelPart toOne) {
             // Has no state: the target shares the owner's id, or is found by its foreign key.
             Object id = ModelInternals.refersToPrimaryKey(part) ? owner.id() : null;

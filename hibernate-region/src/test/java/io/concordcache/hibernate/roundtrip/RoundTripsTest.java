@@ -93,17 +93,18 @@ class RoundTripsTest {
         return Stream.of(types).mapToLong(type -> sent.getOrDefault(type, 0L)).sum();
     }
 
-    private Cost total(SessionFactory factory) {
+    static long waits(SessionFactory factory) {
         CacheImplementor cache = factory.unwrap(SessionFactoryImplementor.class).getCache();
-        long waits = factory == uncached
-                ? 0
-                : cache.getCacheRegionNames().stream()
-                        .mapToLong(name ->
-                                ((BaseRegion) cache.getRegion(name)).counters().waits())
-                        .sum();
+        return cache.getCacheRegionNames().stream()
+                .mapToLong(
+                        name -> ((BaseRegion) cache.getRegion(name)).counters().waits())
+                .sum();
+    }
+
+    private Cost total(SessionFactory factory) {
         return new Cost(
                 factory.getStatistics().getPrepareStatementCount(),
-                waits,
+                factory == uncached ? 0 : waits(factory),
                 requests("Read", "ReadUnderLease", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
     }
 
@@ -117,7 +118,7 @@ class RoundTripsTest {
     }
 
     /** Counting the entries of a region waits for its loads. */
-    private static void awaitLoads(SessionFactory factory) {
+    static void awaitLoads(SessionFactory factory) {
         var statistics = factory.getStatistics();
         for (String region : statistics.getSecondLevelCacheRegionNames()) {
             statistics.getCacheRegionStatistics(region).getElementCountInMemory();
@@ -132,7 +133,7 @@ class RoundTripsTest {
     }
 
     /** Repeats a scenario, because a lease that lapses on a busy machine adds round trips. */
-    private static void eventually(ThrowingRunnable scenario) {
+    static void eventually(ThrowingRunnable scenario) {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
