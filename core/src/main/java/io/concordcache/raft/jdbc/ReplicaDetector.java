@@ -2,6 +2,7 @@ package io.concordcache.raft.jdbc;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -11,15 +12,17 @@ import java.util.function.LongSupplier;
 /**
  * Detects connections to read replicas, among the connections of one logical database. Thread-safe.
  *
- * <p>No method throws or affects the connection's transaction. MySQL, MariaDB and PostgreSQL before 14 get one statement a minute on each physical
- * connection; other databases get none.
+ * <p>No method throws or affects the connection's transaction or results. MySQL, MariaDB and PostgreSQL before 14 are asked once a minute on each
+ * physical connection, if the {@link ProbePoint} allows it; other databases get no statement.
  */
 public final class ReplicaDetector {
     private static final System.Logger LOG = System.getLogger(ReplicaDetector.class.getName());
 
+    /** Weak, because probes refer to the classes of their drivers. Guarded by the class. */
+    private static WeakReference<Cache<Connection, ServerProbe>> sharedProbes = new WeakReference<>(newProbes());
+
     private final LongSupplier nanoClock;
-    private final Cache<Connection, ServerProbe> probes =
-            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    private final Cache<Connection, ServerProbe> probes;
 
     /** When each primary last had a writable connection. */
     private final Map<String, Long> primaries = new ConcurrentHashMap<>();
@@ -33,35 +36,62 @@ public final class ReplicaDetector {
     }
 
     ReplicaDetector(LongSupplier nanoClock) {
+        this(nanoClock, newProbes());
+    }
+
+    private ReplicaDetector(LongSupplier nanoClock, Cache<Connection, ServerProbe> probes) {
         this.nanoClock = nanoClock;
+        this.probes = probes;
     }
 
-    /** Returns whether the server reports that it is a replica. Also suits connections to unrelated databases, such as one for each tenant. */
-    public boolean reportsReplica(Connection connection) {
-        return observe(connection).server.reportsReplica();
+    /** Returns a detector that shares each connection's answers with all such detectors, because one adapter can often ask when another cannot. */
+    public static synchronized ReplicaDetector withSharedAnswers() {
+        Cache<Connection, ServerProbe> probes = sharedProbes.get();
+        if (probes == null) {
+            probes = newProbes();
+            sharedProbes = new WeakReference<>(probes);
+        }
+        return new ReplicaDetector(System::nanoTime, probes);
+    }
+
+    private static Cache<Connection, ServerProbe> newProbes() {
+        return Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    }
+
+    /** Returns the role that the server reports. Also suits connections to unrelated databases, such as one for each tenant. */
+    public ServerRole reportedRole(Connection connection, ProbePoint point) {
+        return observe(connection, point).server.role();
     }
 
     /**
-     * Returns whether the server reports that it is a replica, or the connection is read-only and writable connections go to other servers. The
-     * second rule needs a writable connection to compare with, so pass one at startup.
+     * Like {@link #reportedRole}, but a read-only connection also leads to a replica if writable connections go to other servers. That rule needs
+     * a writable connection to compare with, so pass one at startup.
      */
-    public boolean isReplica(Connection connection) {
-        return classify(observe(connection));
+    public ServerRole role(Connection connection, ProbePoint point) {
+        return classify(observe(connection, point));
     }
 
     /**
-     * Like {@link #isReplica}, for a transaction that the application has declared read-only. Spring does not set the flag on the connections of a
+     * Like {@link #role}, for a transaction that the application has declared read-only. Spring does not set the flag on the connections of a
      * dedicated read-only data source.
      */
-    public boolean isReplicaWhenReadOnly(Connection connection) {
-        return classify(new Observation(observe(connection).server, true));
+    public ServerRole roleWhenReadOnly(Connection connection, ProbePoint point) {
+        return classify(new Observation(observe(connection, point).server, true));
     }
 
-    private boolean classify(Observation observation) {
+    /** Returns whether the {@link #role} of a connection that the caller has just borrowed is known to be that of a replica. */
+    public boolean isReplica(Connection connection) {
+        return role(connection, ProbePoint.AFTER_BEGIN) == ServerRole.REPLICA;
+    }
+
+    private ServerRole classify(Observation observation) {
         String id = observation.server.id();
-        if (id == null || observation.server.reportsReplica()) {
-            return observation.server.reportsReplica();
-        }
+        return id != null && !observation.server.reportsReplica() && isBesidePrimary(id, observation)
+                ? ServerRole.REPLICA
+                : observation.server.role();
+    }
+
+    private boolean isBesidePrimary(String id, Observation observation) {
         if (!observation.isReadOnly) {
             long now = nanoClock.getAsLong();
             lastWritableNanos = now;
@@ -77,7 +107,7 @@ public final class ReplicaDetector {
         return writable == null || (primaries.size() > 1 && newest - writable > ServerProbe.VALIDITY_NANOS);
     }
 
-    private Observation observe(Connection connection) {
+    private Observation observe(Connection connection, ProbePoint point) {
         try {
             Connection driver = DriverConnections.of(connection);
             ServerProbe probe = probes.getIfPresent(driver);
@@ -85,10 +115,10 @@ public final class ReplicaDetector {
                 probe = new ServerProbe(driver);
                 probes.put(driver, probe);
             }
-            return new Observation(probe.server(driver, nanoClock.getAsLong()), probe.isReadOnly(driver));
+            return new Observation(probe.server(driver, point, nanoClock.getAsLong()), probe.isReadOnly(driver, point));
         } catch (SQLException | ReflectiveOperationException | RuntimeException e) {
             LOG.log(System.Logger.Level.DEBUG, "A connection could not be inspected", e);
-            return new Observation(new ServerProbe.Server(null, false), false);
+            return new Observation(ServerProbe.Server.UNKNOWN, false);
         }
     }
 }

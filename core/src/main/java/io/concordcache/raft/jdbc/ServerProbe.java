@@ -22,7 +22,13 @@ final class ServerProbe {
     private static final int MAX_FAILURES = 3;
 
     /** The id is null if the server has not answered. */
-    record Server(@Nullable String id, boolean reportsReplica) {}
+    record Server(@Nullable String id, boolean reportsReplica) {
+        static final Server UNKNOWN = new Server(null, false);
+
+        ServerRole role() {
+            return reportsReplica ? ServerRole.REPLICA : id == null ? ServerRole.UNKNOWN : ServerRole.PRIMARY;
+        }
+    }
 
     private record Answer(Server server, long nanos, int failures) {}
 
@@ -38,10 +44,18 @@ final class ServerProbe {
     ServerProbe(Connection driver) throws SQLException {
         DatabaseMetaData metaData = driver.getMetaData();
         product = String.valueOf(metaData.getDatabaseProductName()).toLowerCase(Locale.ROOT);
-        address = String.valueOf(metaData.getURL()).replaceFirst("[?;].*", "");
+        address = addressOf(metaData);
         parameterStatus = method(driver, "getParameterStatus", String.class);
         transactionState = method(driver, "getTransactionState");
         localReadOnly = method(driver, "isReadOnly", boolean.class);
+    }
+
+    private static String addressOf(DatabaseMetaData metaData) {
+        try {
+            return String.valueOf(metaData.getURL()).replaceFirst("[?;].*", "");
+        } catch (SQLException | UnsupportedOperationException e) {
+            return ""; // some drivers have no URL
+        }
     }
 
     private static @Nullable Method method(Connection driver, String name, Class<?>... parameters) {
@@ -54,14 +68,20 @@ final class ServerProbe {
     }
 
     /** Avoids {@link Connection#isReadOnly} where it runs a statement: in MySQL's driver, and in H2, which ignores the flag. */
-    boolean isReadOnly(Connection driver) throws SQLException, ReflectiveOperationException {
+    boolean isReadOnly(Connection driver, ProbePoint point) throws SQLException, ReflectiveOperationException {
         if (localReadOnly != null) {
             return (Boolean) localReadOnly.invoke(driver, false);
+        }
+        if (product.equals("mysql")
+                && !driver.getClass().getName().startsWith("org.mariadb.")
+                && point == ProbePoint.ANY_TIME) {
+            throw new SQLException("a wrapper hides the driver, which may run a statement for isReadOnly");
         }
         return !product.equals("h2") && driver.isReadOnly();
     }
 
-    Server server(Connection driver, long nowNanos) throws SQLException, ReflectiveOperationException {
+    Server server(Connection driver, ProbePoint point, long nowNanos)
+            throws SQLException, ReflectiveOperationException {
         if (parameterStatus != null && parameterStatus.invoke(driver, "in_hot_standby") instanceof String standby) {
             return new Server(address, isOn(standby));
         }
@@ -69,49 +89,82 @@ final class ServerProbe {
         if (!isPostgresql && !product.equals("mysql") && !product.equals("mariadb")) {
             return new Server(address, false);
         }
-        int slot = isReadOnly(driver) ? 1 : 0;
+        int slot = isReadOnly(driver, point) ? 1 : 0;
         Answer last = answers.get(slot);
         if (last != null
                 && nowNanos - last.nanos < VALIDITY_NANOS
                 && (last.failures == 0 || last.failures >= MAX_FAILURES)) {
             return last.server;
         }
+        // A primary may have been demoted since its answer.
+        Server unanswered = last != null && last.server.reportsReplica ? last.server : Server.UNKNOWN;
         Answer next;
         try {
-            next = new Answer(isPostgresql ? askPostgresql(driver) : askMysql(driver), nowNanos, 0);
+            Server server = isPostgresql ? askPostgresql(driver, point) : askMysql(driver, point);
+            if (server == null) {
+                return unanswered;
+            }
+            next = new Answer(server, nowNanos, 0);
         } catch (SQLException e) {
             LOG.log(System.Logger.Level.DEBUG, "The database did not report whether it is a replica", e);
-            next = last == null
-                    ? new Answer(new Server(isPostgresql ? address : null, false), nowNanos, 1)
-                    : new Answer(last.server, nowNanos, last.failures + 1);
+            next = new Answer(unanswered, nowNanos, last == null ? 1 : last.failures + 1);
         }
         answers.set(slot, next);
         return next.server;
     }
 
-    /** A query without a table neither starts a transaction nor takes its snapshot. */
-    private static Server askMysql(Connection driver) throws SQLException {
-        try (Statement statement = driver.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "select concat_ws(':', @@hostname, @@port, @@server_id), @@read_only, @@innodb_read_only")) {
-            row.next();
-            return new Server(row.getString(1), isOn(row.getString(2)) || isOn(row.getString(3)));
+    /** Returns null if a result may be open. A query without a table neither starts a transaction nor takes its snapshot. */
+    private @Nullable Server askMysql(Connection driver, ProbePoint point) throws SQLException {
+        StreamingState state = StreamingState.of(driver);
+        if (state == StreamingState.STREAMING || (state == StreamingState.UNKNOWN && point == ProbePoint.ANY_TIME)) {
+            return null;
+        }
+        try (Statement statement = driver.createStatement()) {
+            try (ResultSet row = statement.executeQuery(
+                    "select concat_ws(':', @@hostname, @@port, @@server_id), @@read_only, @@innodb_read_only")) {
+                row.next();
+                return new Server(row.getString(1), isOn(row.getString(2)) || isOn(row.getString(3)));
+            } catch (SQLException e) {
+                // A compatible server may lack a variable.
+                try (ResultSet row = statement.executeQuery("select @@read_only")) {
+                    return new Server(address, row.next() && isOn(row.getString(1)));
+                }
+            }
         }
     }
 
-    /** Asks before the transaction begins, or else within a savepoint, so that a failure does not abort it. */
-    private Server askPostgresql(Connection driver) throws SQLException, ReflectiveOperationException {
-        if (driver.getAutoCommit()) {
-            return queryRecovery(driver);
-        }
-        if (transactionState != null
-                && String.valueOf(transactionState.invoke(driver)).equals("IDLE")) {
+    /** Returns null if only a select can tell, and would fix the snapshot of the application's transaction. */
+    private @Nullable Server askPostgresql(Connection driver, ProbePoint point)
+            throws SQLException, ReflectiveOperationException {
+        boolean isAutoCommit = driver.getAutoCommit();
+        String state = transactionState == null
+                ? (isAutoCommit ? "IDLE" : "")
+                : String.valueOf(transactionState.invoke(driver));
+        if (state.equals("IDLE")) {
             try {
                 return queryRecovery(driver);
             } finally {
-                driver.rollback();
+                if (!isAutoCommit) {
+                    driver.rollback();
+                }
             }
         }
+        if (state.equals("OPEN") && isWritable(driver)) {
+            return new Server(address, false);
+        }
+        return point == ProbePoint.BEFORE_STATEMENT && !state.equals("FAILED") ? queryInSavepoint(driver) : null;
+    }
+
+    /** All transactions of a standby are read-only. Unlike a select, {@code show} takes no snapshot. */
+    private static boolean isWritable(Connection driver) throws SQLException {
+        try (Statement statement = driver.createStatement();
+                ResultSet row = statement.executeQuery("show transaction_read_only")) {
+            return row.next() && !isOn(row.getString(1));
+        }
+    }
+
+    /** The savepoint keeps a failure from aborting the transaction. */
+    private Server queryInSavepoint(Connection driver) throws SQLException {
         Savepoint savepoint = driver.setSavepoint();
         try {
             return queryRecovery(driver);

@@ -60,7 +60,8 @@ class ReplicaDetectorTest {
         write("a?user=writer");
         assertThat(readsReplica("a?user=reader")).isFalse();
         assertThat(readsReplica("b")).isTrue();
-        assertThat(detector.reportsReplica(connection("Other", "b", true))).isFalse();
+        assertThat(detector.reportedRole(connection("Other", "b", true), ProbePoint.ANY_TIME))
+                .isEqualTo(ServerRole.PRIMARY);
         assertThat(statements).isZero();
     }
 
@@ -93,7 +94,23 @@ class ReplicaDetectorTest {
     }
 
     @Test
-    void aClosedConnectionIsNoReplica() {
-        assertThat(detector.isReplica(stub(Connection.class, Map.of()))).isFalse();
+    void anUnknownDriverIsNotAskedWhileAResultMayBeOpen() {
+        Connection connection = connection("MariaDB", "a", false);
+        for (int minute = 0; minute < 2; minute++) {
+            assertThat(detector.role(connection, ProbePoint.ANY_TIME)).isEqualTo(ServerRole.UNKNOWN);
+            assertThat(statements).isEqualTo(minute);
+            assertThat(detector.role(connection, ProbePoint.AFTER_BEGIN)).isEqualTo(ServerRole.PRIMARY);
+            assertThat(detector.role(connection, ProbePoint.ANY_TIME)).isEqualTo(ServerRole.PRIMARY);
+            nanos += ServerProbe.VALIDITY_NANOS;
+        }
+    }
+
+    @Test
+    void aConnectionWithoutAnAnswerIsNeitherPrimaryNorReplica() {
+        isFailing = true;
+        assertThat(detector.role(connection("MariaDB", "a", false), ProbePoint.AFTER_BEGIN))
+                .isEqualTo(ServerRole.UNKNOWN);
+        assertThat(detector.role(stub(Connection.class, Map.of()), ProbePoint.AFTER_BEGIN))
+                .isEqualTo(ServerRole.UNKNOWN);
     }
 }

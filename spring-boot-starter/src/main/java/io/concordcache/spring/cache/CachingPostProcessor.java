@@ -125,6 +125,7 @@ public final class CachingPostProcessor
                     transactions,
                     guardedPool);
             managers.put(name, manager);
+            transactions.expectLoads();
             resultTypes.addManager(name, concord);
             transactions.coordinator().register(concord);
             return manager;

@@ -1,6 +1,9 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.jdbc.ProbePoint;
+import io.concordcache.raft.jdbc.ServerRole;
+import io.concordcache.raft.jdbc.StreamingState;
 import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.transactions.SourceLag;
 import java.time.Duration;
@@ -17,11 +20,11 @@ final class ReplicaReads {
     private final Duration lag;
     private final ReplicaSources sources;
 
-    /** Whether each of Spring's resource holders has used a replica. A persistence context keeps such data beyond its transaction. */
-    private final Map<Object, Boolean> holders = Caffeine.newBuilder()
+    /** The server that each of Spring's resource holders has used. A persistence context keeps a replica's data beyond its transaction. */
+    private final Map<Object, ServerRole> holders = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
-            .<Object, Boolean>build()
+            .<Object, ServerRole>build()
             .asMap();
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application
@@ -48,28 +51,62 @@ final class ReplicaReads {
         sources.findPrimaries();
     }
 
-    /** Inspects a connection before the application can stream a result from it. */
-    void afterBegin() {
+    /** Announces cached methods, whose first call may come while a result is open. */
+    void expectLoads() {
+        hasLoads = true;
+    }
+
+    /**
+     * Inspects a connection before the application can stream a result from it.
+     *
+     * @param own the resource holder of the transaction, if it is known
+     */
+    void afterBegin(@Nullable Object own) {
         if (hasLoads) {
-            TransactionSynchronizationManager.getResourceMap()
-                    .values()
-                    .forEach(holder -> holders.remove(holder, false));
-            inspect();
+            // A persistence context may have another connection by now, unlike an outer transaction that is reading a
+            // result.
+            for (Object holder :
+                    TransactionSynchronizationManager.getResourceMap().values()) {
+                if (holders.get(holder) == ServerRole.PRIMARY && !isStreaming(holder)) {
+                    holders.remove(holder);
+                }
+            }
+            inspect(own, ProbePoint.AFTER_BEGIN);
         }
     }
 
-    /** Records a read if the calling thread's transaction or persistence context has used a replica. */
-    void inspect() {
+    private static boolean isStreaming(Object holder) {
+        return BoundConnection.all().stream()
+                .anyMatch(bound -> bound.holder().equals(holder)
+                        && StreamingState.of(bound.connection()) == StreamingState.STREAMING);
+    }
+
+    /** Precedes the commit or rollback of the transaction with this resource holder. */
+    void beforeCompletion(@Nullable Object own) {
+        inspect(own, ProbePoint.BEFORE_STATEMENT);
+    }
+
+    private void inspect() {
+        inspect(null, ProbePoint.ANY_TIME);
+    }
+
+    /** Records a read if the calling thread's transaction or persistence context may have used a replica. The point applies to one holder. */
+    private void inspect(@Nullable Object own, ProbePoint point) {
         if (!hasLoads) {
             return;
         }
         for (BoundConnection bound : BoundConnection.all()) {
-            if (!holders.containsKey(bound.holder())) {
-                holders.put(bound.holder(), sources.isReplica(bound.source(), bound.connection()));
+            if (holders.getOrDefault(bound.holder(), ServerRole.UNKNOWN) == ServerRole.UNKNOWN) {
+                holders.put(
+                        bound.holder(),
+                        sources.roleOf(
+                                bound.source(),
+                                bound.connection(),
+                                bound.holder().equals(own) ? point : ProbePoint.ANY_TIME));
             }
         }
         if (TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(holder -> holders.getOrDefault(holder, false))) {
+                .anyMatch(holder -> holders.getOrDefault(holder, ServerRole.PRIMARY) != ServerRole.PRIMARY)) {
             recordRead();
         }
     }

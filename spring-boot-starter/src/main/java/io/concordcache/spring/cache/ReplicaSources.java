@@ -1,7 +1,9 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ServerRole;
 import io.concordcache.spring.compat.LazyConnections;
 import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
@@ -27,7 +29,7 @@ final class ReplicaSources {
     private record Sample(boolean isReplica, long nanos) {}
 
     private final ReplicaSettings settings;
-    private final ReplicaDetector unrelatedServers = new ReplicaDetector();
+    private final ReplicaDetector unrelatedServers = ReplicaDetector.withSharedAnswers();
     private final Set<AbstractRoutingDataSource> routers = new CopyOnWriteArraySet<>();
 
     /** The data sources whose targets hold the same data, so that a server without writes is a replica. Other routers may select tenants. */
@@ -50,9 +52,9 @@ final class ReplicaSources {
             routers.add(router);
         }
         if (lazy != null && LazyConnections.hasReadOnlyTarget(lazy)) {
-            replicated.putIfAbsent(lazy, new ReplicaDetector());
+            replicated.putIfAbsent(lazy, ReplicaDetector.withSharedAnswers());
         } else if (router != null && settings.isExplicit()) {
-            replicated.putIfAbsent(router, new ReplicaDetector());
+            replicated.putIfAbsent(router, ReplicaDetector.withSharedAnswers());
         }
     }
 
@@ -70,14 +72,14 @@ final class ReplicaSources {
     }
 
     /** Classifies a connection of the calling thread. */
-    boolean isReplica(@Nullable DataSource source, Connection connection) {
+    ServerRole roleOf(@Nullable DataSource source, Connection connection, ProbePoint point) {
         ReplicaDetector detector = source == null || replicated.isEmpty() ? null : detectorOf(source);
         if (detector == null) {
-            return unrelatedServers.reportsReplica(connection);
+            return unrelatedServers.reportedRole(connection, point);
         }
         boolean mayWrite = TransactionSynchronizationManager.isActualTransactionActive()
                 && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-        return mayWrite ? detector.isReplica(connection) : detector.isReplicaWhenReadOnly(connection);
+        return mayWrite ? detector.role(connection, point) : detector.roleWhenReadOnly(connection, point);
     }
 
     private @Nullable ReplicaDetector detectorOf(DataSource source) {
@@ -114,7 +116,7 @@ final class ReplicaSources {
         }
         boolean isReplica = last == null || last.isReplica;
         try (Connection connection = pool.getConnection()) {
-            isReplica = isReplica(root, connection);
+            isReplica = roleOf(root, connection, ProbePoint.AFTER_BEGIN) != ServerRole.PRIMARY;
         } catch (SQLException | RuntimeException e) {
             LOG.log(System.Logger.Level.DEBUG, "A target of a routing data source could not be inspected", e);
         }

@@ -129,10 +129,16 @@ final class SpringTransactions {
                 @Override
                 public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
                     if (failure == null) {
-                        var unused = completion(transaction.isNewTransaction());
+                        Completion completion = completion(transaction.isNewTransaction());
+                        Object holder = bean instanceof ResourceTransactionManager resources
+                                ? TransactionSynchronizationManager.getResource(resources.getResourceFactory())
+                                : null;
+                        if (completion != null && transaction.isNewTransaction()) {
+                            completion.holder = holder;
+                        }
                         markPersistenceContext(bean);
                         if (replicas != null) {
-                            replicas.afterBegin();
+                            replicas.afterBegin(holder);
                         }
                     }
                 }
@@ -221,6 +227,9 @@ final class SpringTransactions {
         /** If Spring has only joined a JTA transaction, its {@code afterCommit} comes before the commit. */
         private boolean isOwnedBySpring;
 
+        /** Spring's resource for the connection or persistence context; null with JTA. */
+        private @Nullable Object holder;
+
         private boolean isEndingNested;
 
         /** Whether the database rolls back although the commit succeeds. */
@@ -276,7 +285,7 @@ final class SpringTransactions {
         @Override
         public void beforeCompletion() {
             if (replicas != null) {
-                replicas.inspect();
+                replicas.beforeCompletion(holder);
             }
             if (SpringCheck.HAS_JDBC
                     && mode == CacheTransaction.Mode.READ_WRITE

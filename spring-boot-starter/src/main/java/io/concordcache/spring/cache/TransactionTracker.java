@@ -80,6 +80,13 @@ final class TransactionTracker {
         return replicas == null ? SourceLag.NONE : replicas::watchAllThreads;
     }
 
+    /** See {@link ReplicaReads#expectLoads}. */
+    void expectLoads() {
+        if (replicas != null) {
+            replicas.expectLoads();
+        }
+    }
+
     /** See {@link ReplicaSources#findPrimaries}. */
     void findPrimaries() {
         if (replicas != null) {

@@ -6,7 +6,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ServerRole;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.function.Supplier;
@@ -66,7 +68,8 @@ class MysqlDetectionTest {
             connection.commit();
 
             DatabaseServer.execute(server.adminUrl(url), "set global read_only = on");
-            assertThat(new ReplicaDetector().reportsReplica(connection)).isTrue();
+            assertThat(new ReplicaDetector().reportedRole(connection, ProbePoint.ANY_TIME))
+                    .isEqualTo(ServerRole.REPLICA);
         }
     }
 }
