@@ -106,7 +106,7 @@ final class SessionFactoryCache implements RegionContext {
                 settings.visibility(),
                 () -> database().isolation(),
                 new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
-                new ReplicaDetector(),
+                ReplicaDetector.withSharedAnswers(),
                 new FlushedKeys(settings.lockTimeout()),
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller);

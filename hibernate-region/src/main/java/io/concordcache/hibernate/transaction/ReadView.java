@@ -9,6 +9,8 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.jdbc.ProbePoint;
+import io.concordcache.raft.jdbc.ServerRole;
 import java.sql.Connection;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -48,7 +50,7 @@ public final class ReadView {
     private boolean hasReadPlainly;
     private boolean hasWarned;
     private @Nullable Connection examined;
-    private boolean isOnReplica;
+    private ServerRole server = ServerRole.PRIMARY;
     private FlushedKeys.@Nullable Writer flushed;
     private boolean hasReadUncommitted;
 
@@ -101,7 +103,7 @@ public final class ReadView {
         hasReadPlainly = false;
         hasWarned = false;
         examined = null;
-        isOnReplica = false;
+        server = ServerRole.PRIMARY;
         hasReadUncommitted = false;
         isolation.onJoin();
     }
@@ -127,8 +129,14 @@ public final class ReadView {
                 && (load.sequence() <= lastEarlierLoad || load.transaction() == firstOwnLoad);
     }
 
+    /** Also true if the server could not be asked. */
     public boolean isOnReplica() {
-        return isOnReplica;
+        return server != ServerRole.PRIMARY;
+    }
+
+    /** Returns by how much the session's loads are backdated. */
+    public long lagMillis() {
+        return isOnReplica() ? database.settings().replicaLag().toMillis() : 0;
     }
 
     /** Runs a load that may hit entries which are newer than the snapshot. */
@@ -182,9 +190,9 @@ public final class ReadView {
     void beforeQuery(Connection connection) {
         hasQueried = true;
         if (connection != examined && !database.settings().replicaLag().isZero()) {
-            examined = connection;
-            isOnReplica = isReplica(connection);
-            if (isOnReplica) {
+            server = roleOf(connection);
+            examined = server == ServerRole.UNKNOWN ? null : connection;
+            if (server == ServerRole.REPLICA) {
                 database.warnOnce().accept(REPLICA);
             }
         }
@@ -194,16 +202,17 @@ public final class ReadView {
         }
     }
 
-    private boolean isReplica(Connection connection) {
+    private ServerRole roleOf(Connection connection) {
         if (session.getTenantIdentifierValue() != null) {
-            return database.replicas().reportsReplica(connection); // another server may be the tenant's own
+            // Another server may be the tenant's own.
+            return database.replicas().reportedRole(connection, ProbePoint.BEFORE_STATEMENT);
         }
         // Between transactions, open-in-view keeps the connection of a read-only one.
         boolean isReadOnly =
                 session.isDefaultReadOnly() || database.spring().isReadOnly() || !session.isTransactionInProgress();
         return isReadOnly
-                ? database.replicas().isReplicaWhenReadOnly(connection)
-                : database.replicas().isReplica(connection);
+                ? database.replicas().roleWhenReadOnly(connection, ProbePoint.BEFORE_STATEMENT)
+                : database.replicas().role(connection, ProbePoint.BEFORE_STATEMENT);
     }
 
     /**
@@ -221,11 +230,7 @@ public final class ReadView {
         if (hasReadUncommitted || isolation.readsUncommitted()) {
             return Stamp.ZERO;
         }
-        return isOnReplica
-                ? Stamp.next(
-                        Stamp.ZERO,
-                        Stamp.millis(began) - database.settings().replicaLag().toMillis())
-                : began;
+        return isOnReplica() ? Stamp.next(Stamp.ZERO, Stamp.millis(began) - lagMillis()) : began;
     }
 
     private IsolationRule rule() {

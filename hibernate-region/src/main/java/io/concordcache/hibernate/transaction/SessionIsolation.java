@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
+import io.concordcache.raft.jdbc.StreamingState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -25,6 +26,7 @@ final class SessionIsolation {
     private final DatabaseTraits database;
     private @Nullable IsolationRule rule;
     private @Nullable Integer setBySql;
+    private @Nullable Integer lastLevel;
     private boolean isPreparedBySpring;
     private boolean mustAsk;
     private boolean isUnconfirmed;
@@ -81,7 +83,8 @@ final class SessionIsolation {
     /** Disregards {@code isolation=ignore}, which concerns only hits. */
     IsolationRule actualRule() {
         if (rule == null) {
-            rule = ruleOf(level());
+            lastLevel = level();
+            rule = ruleOf(lastLevel);
         }
         return rule;
     }
@@ -131,12 +134,24 @@ final class SessionIsolation {
         if (!session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
             return database.defaultIsolation().get();
         }
+        if (isScrolling()) {
+            return lastLevel; // found before the query; a change would have ended the stream
+        }
         asked++;
         try {
             return ConnectionObserver.connectionOf(session).getTransactionIsolation();
         } catch (SQLException e) {
             return null;
         }
+    }
+
+    /** Returns whether the driver streams a result of the session, which its query for the level would disturb. */
+    private boolean isScrolling() {
+        return session.getJdbcCoordinator()
+                        .getLogicalConnection()
+                        .getResourceRegistry()
+                        .hasRegisteredResources()
+                && StreamingState.of(ConnectionObserver.connectionOf(session)) == StreamingState.STREAMING;
     }
 
     /** Tells without a round trip. */
