@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EntryCodec;
+import io.concordcache.jcache.operation.LoadObserver;
 import io.concordcache.jcache.operation.Refresher;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.SingleNodeFilterMode;
@@ -165,6 +166,10 @@ public final class AnnotationSupport {
 
     public boolean hasDeferredInvalidations() {
         return cache.getCacheManager().unwrap(DeferredInvalidations.class).hasPending();
+    }
+
+    public LoadObserver loadObserver() {
+        return open.client.loadObserver();
     }
 
     public long refusedLoads() {

@@ -149,6 +149,12 @@ public interface CacheAccess {
     /** Counts a hit on a value that only its transaction has. */
     void recordHit();
 
+    /** Reports a load that is dropped because its key was written after this timestamp. */
+    default void recordRefusedLoad(long stamp) {}
+
+    /** Reports a load that is dropped because its transaction has lasted too long for the TTL. */
+    default void recordOutlivedLoad() {}
+
     void declareValueType(Type type);
 
     /** Returns whether Concord's store is available; false for other providers. */

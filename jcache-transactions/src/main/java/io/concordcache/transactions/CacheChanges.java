@@ -56,8 +56,12 @@ final class CacheChanges {
 
         /** The TTL starts again when it is stored. */
         @Nullable
-        Object toStore() {
-            return ageMillis() <= ttlMillis / 4 ? value.toStore() : null;
+        Object toStore(CacheAccess access) {
+            if (ageMillis() <= ttlMillis / 4) {
+                return value.toStore();
+            }
+            access.recordOutlivedLoad();
+            return null;
         }
     }
 
@@ -332,7 +336,7 @@ final class CacheChanges {
                 && !removals.containsKey(id)
                 && update.hasLock()
                 && !access.writesThrough()) {
-            fill(id, loaded.toStore(), loaded.stamp);
+            fill(id, loaded.toStore(access), loaded.stamp);
         }
     }
 
@@ -353,7 +357,7 @@ final class CacheChanges {
                 }
             } else if (own instanceof Loaded loaded && removalOf(id) == null) {
                 optionally(() -> {
-                    Object value = loaded.toStore();
+                    Object value = loaded.toStore(access);
                     var unused = value != null && loaded.store.test(value);
                 });
             }

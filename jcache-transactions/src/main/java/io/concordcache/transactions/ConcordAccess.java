@@ -285,6 +285,16 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
+    public void recordRefusedLoad(long stamp) {
+        support.loadObserver().onRefused(stamp);
+    }
+
+    @Override
+    public void recordOutlivedLoad() {
+        support.loadObserver().onOutlived();
+    }
+
+    @Override
     public void recordHit() {
         support.recordHit();
     }

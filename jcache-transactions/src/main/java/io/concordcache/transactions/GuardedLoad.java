@@ -174,7 +174,20 @@ public final class GuardedLoad {
     /** Returns whether the calling thread's value came from a replica that may lack a change of the key. Blocks. */
     public boolean mayLagBehind() {
         long stamp = backdatedStamp();
-        return stamp != sourceStamp && !loadAt.apply(stamp).isCurrent().getAsBoolean();
+        return stamp != sourceStamp && !isCurrent(loadAt.apply(stamp), stamp);
+    }
+
+    private boolean isCurrent(CacheAccess.Load checked, long stamp) {
+        boolean isCurrent = checked.isCurrent().getAsBoolean();
+        if (!isCurrent) {
+            access.recordRefusedLoad(stamp);
+        }
+        return isCurrent;
+    }
+
+    /** Like {@link #isShareable}, for the loading caller, which drops its value otherwise. */
+    public boolean isStorable() {
+        return !wasPrivate && !isPrivate() && isCurrent(load, sourceStamp);
     }
 
     private long backdatedStamp() {

@@ -55,6 +55,12 @@ final class CacheData {
 
         /** Returns whether a key without an entry has certainly not been written after this timestamp. */
         boolean isUnwrittenSince(Bytes key, long stamp);
+
+        /** See {@link WriteHistory#lastWrite}. */
+        long lastAbsentWrite(Bytes key);
+
+        /** See {@link LoadHistory#record}. */
+        void recordLoad(Bytes key, long lastWrite, long stamp);
     }
 
     private final CacheInfo info;
@@ -156,6 +162,9 @@ final class CacheData {
         if (write.lock() != 0 && !isCheck) {
             locks.remove(key);
         }
+        if (write.lock() == Command.Write.LOAD && write.then() instanceof Mutation.Put) {
+            owner.recordLoad(key, Math.max(beforeVersion, lastWrite(key)), stamp);
+        }
         Entry after = write.then().applyTo(before, owner.expiryRule(), stamp);
         if (before != null || after != null) {
             set(key, before, after);
@@ -213,6 +222,12 @@ final class CacheData {
         return !owner.isUnwrittenSince(key, stamp)
                 || (bySlot != null && !owner.isUnwrittenSince(slotRangeKey(SlotSet.slotOf(key)), stamp))
                 || (guard == null ? stamp < info.id() : guard.holds(key) > ownHolds || !guard.isNewer(key, stamp + 1));
+    }
+
+    /** Returns the earliest timestamp for which {@link #isWrittenSince} is false, if the key has no soft lock. */
+    private long lastWrite(Bytes key) {
+        long last = Math.max(owner.lastAbsentWrite(key), guard == null ? info.id() : guard.lastWrite(key));
+        return bySlot == null ? last : Math.max(last, owner.lastAbsentWrite(slotRangeKey(SlotSet.slotOf(key))));
     }
 
     /** In a partition: refuses the loads of these slots, and of others in their ranges, that began before the timestamp. */

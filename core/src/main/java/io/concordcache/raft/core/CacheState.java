@@ -38,6 +38,7 @@ public final class CacheState {
     private volatile boolean released;
     private volatile int level = FeatureLevel.INITIAL;
     private final WriteHistory history = new WriteHistory();
+    private final LoadHistory loads = new LoadHistory();
     private long nextDeadline = Expiry.NEVER;
 
     /** Incomplete chunked commands, by transfer id. */
@@ -127,6 +128,10 @@ public final class CacheState {
     void restoreLevel(int restored, long historyFloor) {
         history.raiseFloor(historyFloor);
         level = restored;
+    }
+
+    public LoadHistory loads() {
+        return loads;
     }
 
     WriteHistory history() {
@@ -354,6 +359,16 @@ public final class CacheState {
                     @Override
                     public void recordAbsentWrite(Bytes key, long written) {
                         recordWrite(info.id(), key, written);
+                    }
+
+                    @Override
+                    public long lastAbsentWrite(Bytes key) {
+                        return history.lastWrite(info.id(), key);
+                    }
+
+                    @Override
+                    public void recordLoad(Bytes key, long lastWrite, long stamp) {
+                        loads.record(new Slot(info.id(), key), lastWrite, stamp);
                     }
 
                     @Override

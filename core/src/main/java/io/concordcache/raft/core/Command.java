@@ -56,10 +56,13 @@ public sealed interface Command {
     /**
      * A conditional write of one key.
      *
-     * @param lock the token of a {@link LockKey}, which a successful write releases; 0 for none
+     * @param lock the token of a {@link LockKey}, which a successful write releases; 0 or {@link #LOAD} for none
      */
     record Write(long cacheId, Bytes key, Condition when, Mutation then, Returning returning, long lock)
             implements Command {
+        /** A token that no lock has, which marks a loaded value for the {@link LoadHistory}. Every release applies it like any other such token. */
+        public static final long LOAD = 1;
+
         public Write(long cacheId, Bytes key, Condition when, Mutation then) {
             this(cacheId, key, when, then, Returning.NOTHING, 0);
         }

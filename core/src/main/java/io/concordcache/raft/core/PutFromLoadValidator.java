@@ -265,6 +265,15 @@ final class PutFromLoadValidator {
                 && isAfterAll(stamp, Prefixes.covering(prefixFloors, key));
     }
 
+    /** Returns the latest timestamp that is not {@linkplain #isNewer newer}. */
+    long lastWrite(Bytes key) {
+        long last = Math.max(floor, lastWrites.getOrDefault(key, 0L));
+        for (long written : Prefixes.covering(prefixFloors, key)) {
+            last = Math.max(last, written);
+        }
+        return last;
+    }
+
     private static boolean isAfterAll(long stamp, Collection<Long> writes) {
         return writes.isEmpty() || stamp > Collections.max(writes);
     }

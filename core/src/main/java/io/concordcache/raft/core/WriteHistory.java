@@ -129,13 +129,23 @@ final class WriteHistory {
         raiseFloor(generations.removeFirst().newest);
     }
 
-    private static boolean isBeyondRetention(long written, long now) {
+    static boolean isBeyondRetention(long written, long now) {
         return Stamp.millis(now) - Stamp.millis(written) > RETENTION_MILLIS;
     }
 
     /** Returns whether a key without an entry has certainly not been written after this timestamp. */
     boolean isUnwrittenSince(long cacheId, Bytes key, long stamp) {
         return stamp >= floor && !isRecordedAfter(cacheId, key, stamp);
+    }
+
+    /** Returns the earliest timestamp for which {@link #isUnwrittenSince} holds. */
+    long lastWrite(long cacheId, Bytes key) {
+        int hash = hash(cacheId, key);
+        long last = floor;
+        for (Generation generation : generations) {
+            last = Math.max(last, generation.stamp(hash));
+        }
+        return last;
     }
 
     /** Returns whether a retained record of the key has a later timestamp. */

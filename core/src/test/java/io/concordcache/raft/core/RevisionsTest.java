@@ -34,6 +34,14 @@ class RevisionsTest {
                     }
 
                     @Override
+                    public long lastAbsentWrite(Bytes key) {
+                        return 0;
+                    }
+
+                    @Override
+                    public void recordLoad(Bytes key, long lastWrite, long stamp) {}
+
+                    @Override
                     public void recordAbsentWrite(Bytes key, long written) {}
 
                     @Override

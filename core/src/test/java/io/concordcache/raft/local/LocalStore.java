@@ -70,7 +70,8 @@ public final class LocalStore implements CacheStore {
     }
 
     private Applied append(LogEntry entry) {
-        Applied applied = machine.apply(CommandCodec.decode(CommandCodec.encode(entry)));
+        Applied applied = machine.apply(
+                CommandCodec.decode(CommandCodec.encode(machine.state().loads().skipEarlierLoads(entry))));
         subscriptions.publish(applied.changes());
         return applied;
     }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -11,8 +12,10 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RefusedLoadMonitor;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +35,7 @@ public final class RegionWriter {
     private final RegionHandle region;
     private final EntryReader reader;
     private final RegionCounters counters;
+    private final RefusedLoadMonitor refusals;
 
     /** Null on a member, and without a near cache. */
     private final @Nullable SentLoadTracker sent;
@@ -54,6 +58,9 @@ public final class RegionWriter {
         this.region = region;
         this.reader = reader;
         this.sent = sent;
+        this.refusals = new RefusedLoadMonitor(
+                "Region '" + region.getName() + "'",
+                RegionSettings.PREFIX + "replica-lag (Spring Boot: concord.replica-lag)");
     }
 
     /** Sends a command without waiting; local reads of the key wait for it. Returns false if it was dropped. */
@@ -99,10 +106,12 @@ public final class RegionWriter {
         }
         recordSent(key, value);
         Command.PutFromLoad load = load(key, value, rowVersion, transaction);
+        long lagMillis = transaction.view().lagMillis();
         CompletableFuture<List<Outcome>> queued = store.loads()
                 .add(region, load, transaction.view().nextLoad(load.began()))
                 .thenCompose(outcomes -> {
                     counters.onLoadOutcome(key, outcomes.get(0));
+                    monitor(load.began(), lagMillis, outcomes.get(0));
                     CompletableFuture<Void> next = followUp.apply(outcomes.get(0));
                     return next == null
                             ? CompletableFuture.completedFuture(outcomes)
@@ -112,6 +121,15 @@ public final class RegionWriter {
         remember(key, new Pending(settle(key, queued, () -> DONE), earlier == null || earlier.isLoad));
         transaction.reads().onLoadQueued();
         return true;
+    }
+
+    /** Ignores the loads that met a lock, that this node has dropped, or that READ UNCOMMITTED forbids, which has its own warning. */
+    private void monitor(long began, long lagMillis, Outcome outcome) {
+        if (outcome.held()) {
+            refusals.onStored();
+        } else if (outcome.status() == Outcome.Status.FAILED && outcome.afterVersion() != 0 && began != Stamp.ZERO) {
+            refusals.onRefused(Stamp.millis(began), lagMillis, Stamp.millis(outcome.afterVersion()));
+        }
     }
 
     private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {

@@ -74,6 +74,7 @@ public final class CacheClient {
     private final EntryReader reader;
     private final Runnable gone;
     private final LoadCounters loads = new LoadCounters();
+    private final LoadObserver loadObserver;
     private volatile @Nullable LegacyKeyResolver names;
     private volatile @Nullable KnownLevel knownLevel;
 
@@ -97,6 +98,7 @@ public final class CacheClient {
         this.level = level;
         this.reader = store.reader(cacheId, near);
         this.gone = gone;
+        this.loadObserver = new LoadObserver(store, cacheName);
     }
 
     public long cacheId() {
@@ -109,6 +111,10 @@ public final class CacheClient {
 
     String cacheName() {
         return cacheName;
+    }
+
+    public LoadObserver loadObserver() {
+        return loadObserver;
     }
 
     public LoadCounters loads() {
@@ -140,7 +146,11 @@ public final class CacheClient {
         if (age.isNegative()) {
             throw new IllegalArgumentException("the age of a source must not be negative: " + age);
         }
-        return age.isZero() ? stamp : backdated(stamp, () -> age);
+        if (age.isZero() || stamp == Stamp.ZERO) {
+            return stamp;
+        }
+        loadObserver.onBackdated(age);
+        return backdated(stamp, () -> age);
     }
 
     /**

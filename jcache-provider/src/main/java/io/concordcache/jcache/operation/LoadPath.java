@@ -142,7 +142,9 @@ public final class LoadPath<K, V> {
 
     private Command.Write guarded(Bytes key, Bytes value, long stamp) {
         Mutation put = new Mutation.Put(value, expiry.forCreation());
-        return new Command.Write(client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, 0);
+        long token = stamp != Stamp.ZERO && client.loadObserver().marksLoads() ? Command.Write.LOAD : 0;
+        return new Command.Write(
+                client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, token);
     }
 
     /** In a full store only checks the conditions, so that waiters still share a current value and do not load one after the other. */
@@ -164,11 +166,11 @@ public final class LoadPath<K, V> {
      * or null.
      */
     private @Nullable V settle(KeyLocks.Visit visit, Command.Write write, Outcome outcome) {
+        count(write, outcome);
         if (outcome.held()) {
             visit.loaded(write.then() instanceof Mutation.Put put ? put.value() : null);
             return null;
         }
-        count(write, outcome);
         Bytes before = outcome.beforeValue();
         V present = before == null ? null : binding.readValue(before);
         if (present != null) {
@@ -178,8 +180,11 @@ public final class LoadPath<K, V> {
     }
 
     private void count(Command.Write write, Outcome outcome) {
-        if (!outcome.held() && write.then() instanceof Mutation.Put) {
-            client.loads().refused.increment();
+        if (write.then() instanceof Mutation.Put) {
+            client.loadObserver().onOutcome(write.when(), outcome);
+            if (!outcome.held()) {
+                client.loads().refused.increment();
+            }
         }
     }
 

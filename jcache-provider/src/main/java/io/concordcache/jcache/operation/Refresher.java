@@ -127,7 +127,12 @@ public final class Refresher<K, V> {
 
         /** Replaces the entry, or removes it if the value is null, unless it was written after the load timestamp. Works also after {@link #close}. */
         public boolean store(@Nullable Bytes value, long stamp) {
-            return replace(key, value, condition(stamp));
+            // A marked refresh passes over earlier loads, so it must know that no newer one has replaced its entry.
+            boolean isMarked = value != null
+                    && stamp != Stamp.ZERO
+                    && client.loadObserver().marksLoads()
+                    && isCurrent();
+            return replace(key, value, condition(stamp), isMarked ? Command.Write.LOAD : 0);
         }
 
         /** Returns whether the entry is unchanged. */
@@ -193,12 +198,13 @@ public final class Refresher<K, V> {
         if (!binding.key(key).equals(bytes)) {
             return; // the caller has since mutated the key, which a loader function may have captured
         }
-        var unused = replace(bytes, value == null ? null : binding.value(value), when);
+        var unused = replace(bytes, value == null ? null : binding.value(value), when, 0);
     }
 
-    private boolean replace(Bytes bytes, @Nullable Bytes value, Condition when) {
+    private boolean replace(Bytes bytes, @Nullable Bytes value, Condition when, long token) {
         Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(value, expiry.forRefresh());
-        Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);
+        Command.Write write =
+                new Command.Write(client.cacheId(), bytes, when, result, Command.Returning.NOTHING, token);
         List<Outcome> outcomes = CacheClient.unlessFull(() -> client.tryWrites(List.of(write)));
         if (outcomes == null) { // the entry is known to be outdated
             var unused = client.tryWrites(LoadPath.withMutation(List.of(write), Mutation.REMOVE));
@@ -207,6 +213,7 @@ public final class Refresher<K, V> {
         }
         boolean isStored = outcomes.get(0).held();
         (isStored ? client.loads().refreshes : client.loads().refused).increment();
+        client.loadObserver().onOutcome(when, outcomes.get(0));
         isFailing = false;
         return isStored;
     }

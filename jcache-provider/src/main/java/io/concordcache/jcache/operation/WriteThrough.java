@@ -120,8 +120,12 @@ final class WriteThrough {
             long version = held.lock(key).beforeVersion();
             if (stamp != Stamp.ZERO && !held.isLoadCurrent(key, stamp)) {
                 client.loads().refused.increment();
+                if (version == 0) {
+                    client.loadObserver().onRefused(stamp);
+                }
                 return false;
             }
+            client.loadObserver().onStored();
             writer.run();
             var unused = held.commit(
                     Map.of(key, new Mutation.Put(value, version == 0 ? expiry.forCreation() : expiry.forUpdate())));

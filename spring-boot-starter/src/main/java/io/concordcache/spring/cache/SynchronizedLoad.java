@@ -92,7 +92,7 @@ final class SynchronizedLoad {
             return null;
         }
         // The cache guards the time since the loader began, but not an older snapshot, persistence context or replica.
-        return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isShareable()) ? value : null;
+        return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isStorable()) ? value : null;
     }
 
     private @Nullable Object afterCommit() {

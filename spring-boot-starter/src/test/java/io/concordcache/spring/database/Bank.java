@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.spring.Boot;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -82,6 +88,15 @@ final class Bank {
                 .withBean(DataSource.class, () -> source)
                 .withUserConfiguration(Caching.class, Balances.class)
                 .withPropertyValues("spring.cache.cache-names=balances");
+    }
+
+    /** The leader advances its clock for this step, although it refuses the step. */
+    void advanceStoreClock(int seconds) {
+        CacheStore store = context.getBean(ConcordCacheManager.class)
+                .unwrap(StoreHolder.class)
+                .store();
+        long ahead = Stamp.next(Stamp.ZERO, store.nowMillis() + 1000L * seconds);
+        store.execute(new Command.Sharding(new ShardCommand.Activate(0, 0, 0, ahead)));
     }
 
     long unusedId() {

@@ -7,7 +7,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
+import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ServerRole;
+import io.concordcache.spring.contract.StarterWarnings;
+import jakarta.persistence.Cache;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -23,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +41,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgDatabaseMetaData;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -233,6 +240,66 @@ class ReplicaTest {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource({"time-to-live", "refresh-after"})
+    void anEntryThatIsDueWithinTheLagIsLoadedOnce(String setting) {
+        Bank.withJdbc(Routing.ROUTER.of(primaryPool, replicaPool))
+                .withPropertyValues("concord.caches.balances." + setting + "=20s")
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    bank.advanceStoreClock(120);
+                    for (int round = 0; round < 5; round++) {
+                        int added = round;
+                        bank.read(() -> bank.balances.get(1, () -> bank.select(1) + added));
+                        bank.read(() -> bank.balances.getOnce(2, () -> bank.select(2) + added));
+                        assertThat(List.of(bank.balances.get(1, () -> -1), bank.balances.get(2, () -> -1)))
+                                .containsOnly(100 + round);
+                        bank.advanceStoreClock(21);
+                    }
+                });
+    }
+
+    @Test
+    void onlyLastingRefusalsAreReported() {
+        Bank.withSecondLevelCache(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .withPropertyValues(
+                        "concord.caches.balances.time-to-live=10s", "concord.hibernate.entity.time-to-live=10s")
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    Cache regions = bank.entities().getEntityManagerFactory().getCache();
+                    Runnable request = () -> {
+                        bank.advanceStoreClock(11);
+                        LongStream.rangeClosed(1, 5)
+                                .forEach(id ->
+                                        bank.read(() -> bank.balances.getOnce(id, () -> bank.account(id).balance)));
+                    };
+                    try (StarterWarnings warnings =
+                            new StarterWarnings("io.concordcache.raft.store.RefusedLoadMonitor")) {
+                        for (int i = 0; i < 24; i++) {
+                            request.run();
+                            if (i > 6) {
+                                assertThat(regions.contains(Account.class, 5L))
+                                        .as("a region's expired load is no write")
+                                        .isTrue();
+                            }
+                        }
+                        assertThat(warnings.messages()).isEmpty();
+                        for (int i = 0; i < 30; i++) {
+                            regions.evict(Account.class);
+                            LongStream.rangeClosed(1, 5).forEach(id -> bank.balances.change(id, () -> {}));
+                            request.run();
+                        }
+                        assertThat(warnings.messages())
+                                .satisfiesExactlyInAnyOrder(
+                                        cache -> assertThat(cache).contains("Cache 'balances'", "concord.replica-lag"),
+                                        region -> assertThat(region)
+                                                .contains(
+                                                        Account.class.getName(),
+                                                        "hibernate.cache.concord.replica-lag"));
+                    }
+                });
+    }
+
     @Test
     void aSecondPoolOnThePrimaryLosesNoHitAndIsFetchedOnlyForStatements() {
         replicaPool.setJdbcUrl(url + "&ApplicationName=reader");
@@ -269,9 +336,11 @@ class ReplicaTest {
                 });
     }
 
-    @Test
-    void aServerWithoutTheParameterStatusIsAskedOutsideTheTransaction() throws SQLException {
-        try (Connection real = DriverManager.getConnection(replica.url(url) + CountingSockets.PARAMETER)) {
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aServerWithoutTheParameterStatusIsAskedWithoutASnapshot(boolean isStandby) throws SQLException {
+        try (Connection real =
+                DriverManager.getConnection((isStandby ? replica.url(url) : url) + CountingSockets.PARAMETER)) {
             Connection older = (Connection) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {BaseConnection.class},
@@ -291,12 +360,21 @@ class ReplicaTest {
             assertThat(CountingSockets.roundTrips(() -> new ReplicaDetector().isReplica(real)))
                     .isZero();
             assertThat(CountingSockets.roundTrips(() ->
-                            assertThat(new ReplicaDetector().isReplica(older)).isTrue()))
+                            assertThat(new ReplicaDetector().isReplica(older)).isEqualTo(isStandby)))
                     .isPositive();
             real.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ); // fails in a transaction
 
+            JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(real, true));
+            jdbc.execute("set local statement_timeout = 0");
+            var unused = new ReplicaDetector().isReplica(older);
+            jdbc.execute("set transaction isolation level read committed"); // fails after a snapshot
+            assertThat(new ReplicaDetector().role(older, ProbePoint.ANY_TIME))
+                    .isEqualTo(isStandby ? ServerRole.UNKNOWN : ServerRole.PRIMARY);
+            jdbc.execute("set transaction isolation level repeatable read");
+
             Savepoint savepoint = real.setSavepoint();
-            assertThat(new ReplicaDetector().isReplica(older)).isTrue();
+            assertThat(new ReplicaDetector().role(older, ProbePoint.BEFORE_STATEMENT))
+                    .isEqualTo(isStandby ? ServerRole.REPLICA : ServerRole.PRIMARY);
             real.rollback(savepoint); // fails if the transaction has ended
         }
     }

@@ -54,9 +54,11 @@ public final class WriteAdmission implements LogWriter.Admission {
     public CompletableFuture<AppendResult> admit(
             LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append) {
         CacheState state = leadingState.get();
-        if (state == null) {
-            return append.apply(entry);
-        }
+        return state == null ? append.apply(entry) : admit(state.loads().skipEarlierLoads(entry), state, append);
+    }
+
+    private CompletableFuture<AppendResult> admit(
+            LogEntry entry, CacheState state, Function<LogEntry, CompletableFuture<AppendResult>> append) {
         WriteCost cost = new WriteCost(entry.commands(), state);
         long growth = cost.growth() + cost.smallGrowth();
         if (growth + cost.fills() + cost.peak() == 0) {
