@@ -1,10 +1,12 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.MvccDatabase;
 import io.concordcache.hibernate.transaction.SessionConnection;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.jdbc.StreamingState;
 import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
@@ -32,7 +34,7 @@ final class SelectPolicy {
     private static boolean mayBatchWhileStreaming(SharedSessionContractImplementor session) {
         return !(session instanceof EventSource)
                 && Objects.requireNonNullElse(session.getConfiguredJdbcBatchSize(), 1) > 1
-                && TransactionSync.of(session).connection().mayHaveOpenResult();
+                && StreamingState.of(ConnectionObserver.connectionOf(session)) != StreamingState.IDLE;
     }
 
     /**

@@ -151,7 +151,6 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
-        TransactionSync.of(execution.getSession()).connection().onCursorOpened();
         TransactionSync.of(execution.getSession()).origin().onCursorOpened(GeneratedSelect.shapeOf(query, execution));
     }
 

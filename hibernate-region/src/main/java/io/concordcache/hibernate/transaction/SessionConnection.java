@@ -30,7 +30,6 @@ public final class SessionConnection {
 
     private boolean mayHaveNewSettings;
     private boolean isQueryDue;
-    private boolean hasOpenedCursor;
     private boolean observesReleases;
     private boolean observesCompletion;
     private boolean hasImplicitWrites;
@@ -72,14 +71,6 @@ public final class SessionConnection {
 
     public static boolean isDml(String sql) {
         return DML.matcher(withoutComment(sql)).lookingAt();
-    }
-
-    public void onCursorOpened() {
-        hasOpenedCursor = true;
-    }
-
-    public boolean mayHaveOpenResult() {
-        return hasOpenedCursor || isExposed();
     }
 
     private static String withoutComment(String sql) {
@@ -223,7 +214,6 @@ public final class SessionConnection {
 
         driver = null;
         isExposed = false;
-        hasOpenedCursor = false;
         mayHaveNewSettings = false;
     }
 }
