@@ -6,13 +6,16 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.hibernate.action.internal.AbstractEntityInsertAction;
 import org.hibernate.action.internal.EntityAction;
+import org.hibernate.action.internal.EntityDeleteAction;
+import org.hibernate.action.internal.EntityUpdateAction;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +26,6 @@ public final class CompletionQueue {
     /** The fields that lead from a session to its queue. Each version and kind of session has some of them. */
     private static final List<String> PATH =
             List.of("actionQueue", "transactionCompletionCallbacks", "afterTransactionProcesses", "afterCompletions");
-
-    private static final @Nullable Member HAS_LISTENERS = Members.findOfAnyVisibility(
-                    EntityAction.class, "hasPostCommitEventListeners/0")
-            .orElse(null);
 
     private final SharedSessionContractImplementor session;
     private final Collection<?> callbacks;
@@ -54,8 +53,8 @@ public final class CompletionQueue {
     /** Removes the callbacks that only unlock or fill entries, and the ids by which Hibernate keeps new rows out of the cache. */
     public void removeCacheCallbacks() {
         Map<Class<?>, Predicate<Object>> byClass = new HashMap<>();
-        callbacks.removeIf(each -> byClass.computeIfAbsent(each.getClass(), CompletionQueue::onlyCallsCache)
-                .test(each));
+        callbacks.removeIf(each ->
+                byClass.computeIfAbsent(each.getClass(), this::onlyCallsCache).test(each));
         insertedKeys().clear();
     }
 
@@ -74,12 +73,12 @@ public final class CompletionQueue {
                 : new HashMap<>();
     }
 
-    private static Predicate<Object> onlyCallsCache(Class<?> type) {
+    private Predicate<Object> onlyCallsCache(Class<?> type) {
         if (!type.getName().startsWith("org.hibernate.")) {
             return callback -> false;
         }
         if (EntityAction.class.isAssignableFrom(type)) {
-            return CompletionQueue::hasNoListeners;
+            return this::hasNoListeners;
         }
         if (type.getName().endsWith("AfterTransactionCompletionHandling")) { // Hibernate 8
             Optional<Member> action = Members.find(type, "action");
@@ -92,9 +91,18 @@ public final class CompletionQueue {
         return callback -> isForCache;
     }
 
-    private static boolean hasNoListeners(@Nullable Object action) {
-        return action instanceof EntityAction
-                && HAS_LISTENERS != null
-                && Objects.equals(Members.get(HAS_LISTENERS, action), false);
+    /** For a cached entity, Hibernate also calls the listeners that do not ask for it. */
+    private boolean hasNoListeners(@Nullable Object action) {
+        return (action instanceof AbstractEntityInsertAction && isUnobserved(EventType.POST_COMMIT_INSERT))
+                || (action instanceof EntityUpdateAction && isUnobserved(EventType.POST_COMMIT_UPDATE))
+                || (action instanceof EntityDeleteAction && isUnobserved(EventType.POST_COMMIT_DELETE));
+    }
+
+    private boolean isUnobserved(EventType<?> event) {
+        return session.getFactory()
+                .getEventEngine()
+                .getListenerRegistry()
+                .getEventListenerGroup(event)
+                .isEmpty();
     }
 }

@@ -1,12 +1,10 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.raft.log.Log;
-import java.util.List;
 import java.util.Set;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.proxy.HibernateProxy;
 import org.hibernate.query.spi.Limit;
 import org.hibernate.query.sqm.internal.SqmJdbcExecutionContextAdapter;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
@@ -94,31 +92,15 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
                 : shape.truncated();
     }
 
-    /** Returns whether a statement is a select that Hibernate has generated, without a locking clause. */
-    public static boolean isPlain(JdbcOperationQuery statement) {
+    /** Returns whether a statement is a select that Hibernate has generated. */
+    public static boolean isGenerated(JdbcOperationQuery statement) {
         return Coupling.MAPPING_PRODUCER.isMemberOf(statement)
-                && QueryInternals.mappingProducer(statement) instanceof GeneratedSelect
-                && !statement.getSqlString().contains(" for ")
-                && !statement.getSqlString().contains(" lock in ");
+                && QueryInternals.mappingProducer(statement) instanceof GeneratedSelect;
     }
 
-    /**
-     * Returns whether a select is certain to read a table without locking it. MySQL answers a query with an impossible condition without
-     * a snapshot, so only a loader or a result with an entity is proof.
-     */
-    public static boolean isPlainRead(JdbcOperationQuery select, ExecutionContext execution, @Nullable Object result) {
-        if (!isPlain(select)) {
-            return false;
-        }
-        Object row = result instanceof List<?> rows && !rows.isEmpty() ? rows.get(0) : result;
-        return !(execution instanceof SqmJdbcExecutionContextAdapter)
-                || row instanceof HibernateProxy
-                || (row != null
-                        && execution
-                                .getSession()
-                                .getFactory()
-                                .getMappingMetamodel()
-                                .isEntityClass(row.getClass()));
+    /** Returns whether it loads entities or collections by their keys. */
+    public static boolean isLoader(JdbcOperationQuery statement, ExecutionContext execution) {
+        return !(execution instanceof SqmJdbcExecutionContextAdapter) && isGenerated(statement);
     }
 
     @Override

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 
 /**
  * Asks the database for its identity and schema. If that is not possible at startup, later uses of the cache trigger it in the background, so that no
- * session waits for a second connection. Tables that are created later are read when a session uses them. Thread-safe.
+ * session waits for it. Tables that are created later are read when a session uses them. Thread-safe.
  */
 public final class DatabaseProbe {
     private static final Logger LOG = Log.of(DatabaseProbe.class);
@@ -197,7 +197,7 @@ public final class DatabaseProbe {
      * because some never appear in the metadata.
      *
      * @param mayUseSession false if the application would notice statements on its connection
-     * @return false if another connection is needed, and has not answered
+     * @return false if the table is still unknown, and only the session's connection could tell more
      */
     public boolean lookForTables(
             String table, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
@@ -212,8 +212,8 @@ public final class DatabaseProbe {
             return true;
         }
         boolean usesSession = mayUseSession.getAsBoolean();
-        if (!usesSession && !isDue && soughtInPool.contains(table)) {
-            return true;
+        if (!usesSession && !isDue && !soughtInPool.add(table)) {
+            return false;
         }
         nextAttemptNanos = began + RETRY_NANOS;
         Connections.Work<Boolean> search = connection -> {
@@ -225,19 +225,19 @@ public final class DatabaseProbe {
             }
             return true;
         };
-        boolean isAnswered = usesSession;
         try {
-            isAnswered = usesSession
+            var unused = usesSession
                     ? search.execute(ConnectionObserver.connectionOf(session))
                     : inBackground(table, search).join();
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
         }
-        if (isUnknown && isAnswered) {
-            (usesSession ? sought : soughtInPool).add(table);
+        if (isUnknown && usesSession) {
+            sought.add(table);
         }
         nextAttemptNanos = began + Math.max(RETRY_NANOS, (System.nanoTime() - began) * PAUSE_FACTOR);
-        return isAnswered;
+        return sought.contains(table)
+                || !Objects.requireNonNull(schema).unknownTables().contains(table);
     }
 
     /** Reads a known table again, to find a new index. Does not block. */

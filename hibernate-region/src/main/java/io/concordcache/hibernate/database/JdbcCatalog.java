@@ -4,7 +4,6 @@ import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.log.Log;
-import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ final class MysqlCatalog implements Catalog {
             where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
 
     private static final String INDEXES = """
-            select table_name, index_name, seq_in_index, column_name from information_schema.statistics
+            select table_name, s.* from information_schema.statistics s
             where index_type <> 'FULLTEXT' and table_schema = ? and table_name""";
 
     private static final String RULES =
@@ -137,11 +138,7 @@ final class MysqlCatalog implements Catalog {
         });
         tables.values().removeIf(table -> !table.exists || !table.needsColumns);
         query(COLUMNS, database, tables, this::addColumn);
-        query(
-                INDEXES,
-                database,
-                tables,
-                (table, row) -> table.addIndexColumn(database, row.getString(2), row.getInt(3), row.getString(4)));
+        query(INDEXES, database, tables, MysqlCatalog::addIndexColumn);
         query(TRIGGERS, database, tables, (table, row) -> {
             for (MutationType event : List.of(MutationType.INSERT, MutationType.UPDATE)) {
                 if (row.getString(2).contains(event.name())) {
@@ -165,6 +162,22 @@ final class MysqlCatalog implements Catalog {
                 handler.accept(table, row);
             }
         });
+    }
+
+    /** Only newer servers have a column for an index that the optimizer must not use, each under its own name. */
+    private static void addIndexColumn(TableDescription table, ResultSet row) throws SQLException {
+        ResultSetMetaData columns = row.getMetaData();
+        for (int i = 1; i <= columns.getColumnCount(); i++) {
+            String flag = columns.getColumnLabel(i) + "=" + row.getString(i);
+            if (flag.equalsIgnoreCase("is_visible=no") || flag.equalsIgnoreCase("ignored=yes")) {
+                return;
+            }
+        }
+        table.addIndexColumn(
+                row.getString("table_schema"),
+                row.getString("index_name"),
+                row.getInt("seq_in_index"),
+                row.getString("column_name"));
     }
 
     private void addColumn(TableDescription table, ResultSet row) throws SQLException {

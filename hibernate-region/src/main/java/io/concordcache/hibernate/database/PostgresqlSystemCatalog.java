@@ -3,7 +3,6 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.SqlNames;
-import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -365,7 +365,11 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     @Override
     public final void evictStale(List<Bytes> keys) {
         if (isUsable() && !keys.isEmpty()) {
-            writer().discardAll(keys);
+            if (isTimestamps() || keys.size() < RegionWriter.MIN_BATCH) {
+                keys.forEach(this::offerEviction);
+            } else {
+                writer().discardAll(keys);
+            }
             writer().awaitPending(keys.get(keys.size() - 1), BestEffort::await);
         }
     }

@@ -13,9 +13,11 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RefusedLoadMonitor;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends the best-effort writes of one open region, and tracks them while they are in flight. Thread-safe. */
 public final class RegionWriter {
     private static final CompletableFuture<List<Outcome>> DONE = CompletableFuture.completedFuture(List.of());
-    private static final int MIN_BATCH = 100;
+    static final int MIN_BATCH = 100;
     private static final int MAX_BATCH = 1_000;
 
     private final StoreConnection store;
@@ -165,26 +167,26 @@ public final class RegionWriter {
         }
     }
 
-    /** As {@link #discard}, for distinct keys. Many are sent in batches, and awaited. */
+    /** Evicts many distinct keys in batches. Does not wait; local reads of the keys do. */
     void discardAll(List<Bytes> keys) {
-        if (keys.size() < MIN_BATCH) {
-            keys.forEach(this::discard);
-            return;
-        }
         store.loads().flush();
         keys.forEach(this::forgetSent);
-        for (int from = 0; from < keys.size() && store.isUsable(region); from += MAX_BATCH) {
+        for (int from = 0; from < keys.size(); from += MAX_BATCH) {
             List<Bytes> part = keys.subList(from, Math.min(keys.size(), from + MAX_BATCH));
-            CompletableFuture<List<Outcome>> batch = store.store()
-                    .submit(new Command.Batch(
-                            region.cacheId(), part.stream().map(this::eviction).toList()));
-            if (!BestEffort.await(batch)) {
-                return; // the store is slow, and the next failure tries again
-            }
-            if (batch.isCompletedExceptionally()) {
-                part.forEach(this::discard); // one oversized key fails the whole batch
-            }
+            Pending batch = new Pending(evictAll(part), false);
+            part.forEach(key -> remember(key, batch));
         }
+    }
+
+    /** One oversized key makes the store reject the whole batch. */
+    private CompletableFuture<?> evictAll(List<Bytes> keys) {
+        return store.store()
+                .submit(new Command.Batch(
+                        region.cacheId(), keys.stream().map(this::eviction).toList()))
+                .exceptionallyCompose(failure -> Causes.of(failure) instanceof RequestRejectedException
+                        ? CompletableFuture.allOf(keys.stream().map(this::evict).toArray(CompletableFuture<?>[]::new))
+                                .thenCompose(all -> DONE)
+                        : DONE);
     }
 
     /** Tracks a command while it is in flight. Returns false if it was dropped. */

@@ -7,15 +7,47 @@ import io.concordcache.hibernate.database.MvccDatabase;
 import io.concordcache.hibernate.transaction.SessionConnection;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.jdbc.StreamingState;
+import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.proxy.HibernateProxy;
+import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether Concord may run a select on the application's connection (ADR 48). */
 final class SelectPolicy {
+    private static final Pattern LOCKING = Pattern.compile("(?i)\\b(?:update|share|insert|replace|delete|call)\\b");
+
     private SelectPolicy() {}
+
+    /**
+     * Returns whether a statement is certain to have read a table without locking it. MySQL answers a query with an impossible condition without
+     * a snapshot, so only a loader or a result with an entity is proof.
+     */
+    static boolean isPlainRead(JdbcOperationQuery statement, ExecutionContext execution, @Nullable Object result) {
+        Object row = result instanceof List<?> rows && !rows.isEmpty() ? rows.get(0) : result;
+        return (GeneratedSelect.isLoader(statement, execution) || hasEntity(row, execution.getSession()))
+                && requestsNoLock(statement);
+    }
+
+    private static boolean hasEntity(@Nullable Object row, SharedSessionContractImplementor session) {
+        if (row instanceof Object[] columns) {
+            return Stream.of(columns).anyMatch(each -> hasEntity(each, session));
+        }
+        return row instanceof HibernateProxy
+                || (row != null && session.getFactory().getMappingMetamodel().isEntityClass(row.getClass()));
+    }
+
+    private static boolean requestsNoLock(JdbcOperationQuery select) {
+        String sql = select.getSqlString();
+        return GeneratedSelect.isGenerated(select)
+                ? !sql.contains(" for ") && !sql.contains(" lock in ")
+                : !LOCKING.matcher(sql).find();
+    }
 
     /** Returns whether a select now takes no lock, fixes no snapshot earlier than without a cache, and disturbs no open result. */
     static boolean isInvisible(DatabaseProbe database, SharedSessionContractImplementor session) {
@@ -46,7 +78,11 @@ final class SelectPolicy {
     static boolean allowsCatalog(
             DatabaseProbe database, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery next) {
         if (database.mvcc() == MvccDatabase.MYSQL) {
-            return (next != null && GeneratedSelect.isPlain(next)) || (isDml(next) && isInvisible(database, session));
+            return (next != null && GeneratedSelect.isGenerated(next) && requestsNoLock(next))
+                    || (isDml(next) && isInvisible(database, session));
+        }
+        if (database.mvcc() == null) { // on SQLite, a write that follows a read cannot wait for its lock
+            return next != null && !BulkStatements.isWrite(next);
         }
         return database.mvcc() != MvccDatabase.POSTGRESQL || isDml(next);
     }

@@ -130,7 +130,7 @@ public final class StatementInvalidator implements StatementListener {
     public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         transaction.reads().onSuccess();
-        if (!transaction.view().hasReadPlainly() && GeneratedSelect.isPlainRead(statement, execution, result)) {
+        if (!transaction.view().hasReadPlainly() && SelectPolicy.isPlainRead(statement, execution, result)) {
             transaction.view().onPlainRead();
         }
     }

@@ -26,6 +26,7 @@ final class BatchLimiter {
     private final SharedSessionContractImplementor session;
     private final LockedEntries entries;
     private Set<RoleHandle> escalated = Set.of();
+    private int countedKeys;
     private int writesUntilCheck = MAX_KEYS;
 
     BatchLimiter(SharedSessionContractImplementor session, LockedEntries entries) {
@@ -38,15 +39,18 @@ final class BatchLimiter {
         return escalated;
     }
 
-    boolean hasTooManyKeys() {
-        return entries.keys().size() > MAX_KEYS;
+    /** Also counts the keys of the transaction's other sessions, as they had them at their last call. */
+    boolean hasTooManyKeys(SharedTransaction<?> transaction) {
+        int total = transaction.addKeys(entries.keys().size() - countedKeys);
+        countedKeys = entries.keys().size();
+        return total > MAX_KEYS && countedKeys > 0;
     }
 
     /** Replaces the keys of the larger roles. If {@code lockRole} throws, all keys remain. */
     void escalate(Consumer<RoleHandle> lockRole) {
         Map<RoleHandle, Long> counts = entries.keys().stream()
                 .collect(Collectors.groupingBy(LockTarget::role, LinkedHashMap::new, Collectors.counting()));
-        long few = Math.min(FEW_KEYS, MAX_KEYS / counts.size());
+        long few = Math.min(FEW_KEYS, entries.keys().size() / counts.size());
         counts.values().removeIf(count -> count < few);
         counts.keySet().forEach(lockRole);
         escalated = Stream.concat(escalated.stream(), counts.keySet().stream()).collect(Collectors.toSet());
@@ -71,6 +75,7 @@ final class BatchLimiter {
     }
 
     void reset() {
+        countedKeys = 0;
         escalated = Set.of();
         writesUntilCheck = MAX_KEYS;
     }

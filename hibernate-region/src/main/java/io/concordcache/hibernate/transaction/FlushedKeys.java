@@ -3,9 +3,9 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The keys that this node's open transactions have changed, and will lock at their commit. Only a hint. Thread-safe. */
@@ -13,9 +13,10 @@ public final class FlushedKeys {
     /** One transaction. Confined to its thread. */
     final class Writer {
         private final long beganNanos = System.nanoTime();
-        private final List<LockTarget> own = new ArrayList<>();
+        private final Set<LockTarget> own = new HashSet<>();
 
-        void add(LockTarget key) {
+        void add(LockTarget changed) {
+            LockTarget key = own.size() < BatchLimiter.MAX_KEYS ? changed : allOf(changed.role());
             if (!equals(keys.put(key, this))) {
                 own.add(key);
             }

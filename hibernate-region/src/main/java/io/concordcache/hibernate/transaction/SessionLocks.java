@@ -177,7 +177,7 @@ public final class SessionLocks {
         if (mode == Mode.PER_CHANGE || collected != null) {
             return;
         }
-        if (batch.hasTooManyKeys()) {
+        while (batch.hasTooManyKeys(transaction.get())) {
             batch.escalate(role -> lockAll(role, ClearCause.TOO_MANY_ROWS));
         }
         if (batch.dropCallbacksIfDue()) {

@@ -32,6 +32,7 @@ public final class SharedTransaction<S> {
     private final long beganNanos = System.nanoTime();
     private final CopyOnWriteArrayList<S> changed = new CopyOnWriteArrayList<>();
 
+    private int keys;
     private volatile boolean mayHaveCommitted;
     private @Nullable Transaction jta;
 
@@ -68,6 +69,12 @@ public final class SharedTransaction<S> {
         } catch (SystemException | RuntimeException e) {
             return true;
         }
+    }
+
+    /** Returns the number of keys that all sessions have locked. */
+    int addKeys(int difference) {
+        keys += difference;
+        return keys;
     }
 
     /** Registers a session that has uncommitted changes. */

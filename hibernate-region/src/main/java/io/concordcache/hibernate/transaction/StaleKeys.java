@@ -23,7 +23,9 @@ final class StaleKeys {
     }
 
     void addAll(RoleHandle role) {
-        roles.add(role);
+        if (roles.add(role)) {
+            keys.removeIf(key -> key.role().equals(role));
+        }
     }
 
     /** Waits a bounded time. Does nothing in an outage. */
@@ -32,7 +34,6 @@ final class StaleKeys {
                 roles.stream().filter(role -> store.isUsable(role.region())).collect(Collectors.toSet()),
                 ClearCause.TOO_MANY_ROWS);
         keys.stream()
-                .filter(key -> !roles.contains(key.role()))
                 .collect(Collectors.groupingBy(
                         LockTarget::region, Collectors.mapping(LockTarget::key, Collectors.toList())))
                 .forEach(RegionHandle::evictStale);

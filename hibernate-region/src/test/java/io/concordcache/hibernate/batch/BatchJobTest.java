@@ -277,7 +277,7 @@ class BatchJobTest {
 
                     @Override
                     public boolean requiresPostCommitHandling(EntityPersister persister) {
-                        return true;
+                        return false; // the default since Hibernate 7, which a cached entity overrides
                     }
                 });
         job.inTransaction(session -> {
@@ -305,6 +305,22 @@ class BatchJobTest {
             session.getTransaction().commit();
         }
         assertThat(job.getCache().contains(Article.class, 4L)).isTrue();
+    }
+
+    @Test
+    void theLimitCoversAllSessionsOfATransaction() {
+        open();
+        job.inTransaction(parent -> {
+            for (int chunk = 0; chunk < 2; chunk++) {
+                try (Session child = parent.sessionWithOptions().connection().openSession()) {
+                    addKeys(child, LIMIT * 3 / 5);
+                    child.find(Article.class, 0L).stock++;
+                    child.flush();
+                }
+            }
+        });
+        assertThat(locks().stream().mapToInt(lock -> lock.slots().size()).sum()).isLessThan(LIMIT);
+        assertThat(page()).isEqualTo("shelf [2] shelf [0] of 3");
     }
 
     @Test

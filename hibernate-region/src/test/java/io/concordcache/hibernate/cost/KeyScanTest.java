@@ -45,6 +45,12 @@ class KeyScanTest extends FamilyFixture {
         sql("insert into Child(id, parent_id) values (1, 1), (2, 2), (3, 3)");
     }
 
+    void restart() {
+        factory.close();
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        open(Customer.class, Invoice.class);
+    }
+
     private void closeCustomer(long id) {
         write(session -> session.remove(session.find(Customer.class, id)));
         factory.inSession(

@@ -41,4 +41,16 @@ class MariadbKeyScanTest extends KeyScanTest {
 
         assertThat(factory.getCache().contains(Invoice.class, 1L)).isFalse();
     }
+
+    @Test
+    void anIgnoredIndexDoesNotCount() {
+        openWithAChildEach(Customer.class, Invoice.class);
+        growTo(10_001);
+        sql("create index unused on Child (parent_id) ignored");
+        restart();
+
+        write(session -> session.remove(session.find(Customer.class, 1L)));
+
+        assertThat(clearCauses()).containsExactly("missing-index");
+    }
 }

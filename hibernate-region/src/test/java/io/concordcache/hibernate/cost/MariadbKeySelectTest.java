@@ -2,6 +2,7 @@ package io.concordcache.hibernate.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.stress.Database;
@@ -9,10 +10,13 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.LockModeType;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,18 @@ class MariadbKeySelectTest extends FamilyFixture {
             session.find(Cart.class, 3L);
             session.doWork(Connection::commit);
         }),
+        LOCKING_NATIVE_QUERY(
+                false,
+                session -> session.createNativeQuery("SELECT * FROM Parent WHERE id = 2\nFOR UPDATE", Cart.class)
+                        .list()),
+        NATIVE_QUERY(
+                true,
+                session -> session.createNativeQuery("SELECT * FROM Parent", Cart.class)
+                        .list()),
+        TUPLES(
+                true,
+                session -> session.createSelectionQuery("select p.id, p from Parent p", Object[].class)
+                        .list()),
         HIT(true, session -> session.find(Cart.class, 2L)),
         MISS(true, session -> session.find(Cart.class, 9L)),
         QUERY(
@@ -126,6 +142,27 @@ class MariadbKeySelectTest extends FamilyFixture {
         sql("insert into Child(id) values (1)");
 
         assertThat(seesALaterCommit(FirstStep.NONE)).isTrue();
+    }
+
+    @Test
+    void aFirstWriteToATableThatThePoolCannotSeeAssumesCascades() throws IOException, SQLException {
+        settings.put("hibernate.cache.concord.database", "shop");
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        sql("create table Parent(id bigint primary key, name text)");
+        sql(
+                "create table Child(id bigint primary key, name text, parent_id bigint, foreign key (parent_id) references Parent(id) on delete cascade)");
+        openWarm();
+        settings.put("hibernate.connection.url", SharedServers.take(database()).createDatabase());
+
+        try (SessionFactory writer = new Databases().open(settings, Cart.class, Line.class);
+                Connection ofTenant = DriverManager.getConnection(url);
+                Session session = writer.withOptions().connection(ofTenant).openSession()) {
+            commit(
+                    session,
+                    () -> session.createMutationQuery("delete from Parent").executeUpdate());
+        }
+
+        assertThat(read(Line.class, 1L)).isNull();
     }
 
     @Test

@@ -73,9 +73,7 @@ class PostgresqlKeyScanTest extends KeyScanTest {
         openWithAChildEach(Customer.class, Invoice.class);
         growTo(10_001);
         sql("create index on Child " + index + "; analyze Child");
-        factory.close();
-        settings.put("hibernate.hbm2ddl.auto", "none");
-        open(Customer.class, Invoice.class);
+        restart();
 
         assertThat(rowsScannedByDelete(Customer.class) == 0).isEqualTo(serves);
         assertThat(clearCauses().isEmpty()).isEqualTo(serves);
