@@ -30,6 +30,11 @@ sealed interface Event {
         READ,
         /** Flushes, forgets all entities, and compares everything with what the transaction sees in the database. */
         READ_ALL,
+        /** Writes and flushes, if possible without reading first. This action and the next two take no hits. */
+        DIRECT_WRITE,
+        LOCKING_READ,
+        /** Sums the amounts of the step's type. */
+        SUM,
         /** Begins the next transaction with the same entities. */
         COMMIT_AND_CONTINUE,
         COMMIT,
@@ -80,6 +85,19 @@ sealed interface Event {
         @Override
         public String toString() {
             return "node " + node + " reads all";
+        }
+    }
+
+    /** Rolls back the open sessions, and then reads all tables, and everything through the cache. */
+    record Checkpoint(int node) implements Event {
+        @Override
+        public void applyTo(ScheduleRunner runner) {
+            runner.checkpoint(node);
+        }
+
+        @Override
+        public String toString() {
+            return "checkpoint on node " + node;
         }
     }
 

@@ -31,6 +31,8 @@ final class InterleavedNodes implements AutoCloseable {
         READ_UNCOMMITTED(Connection.TRANSACTION_READ_UNCOMMITTED, Map.of()),
         READ_COMMITTED(Connection.TRANSACTION_READ_COMMITTED, Map.of()),
         REPEATABLE_READ(Connection.TRANSACTION_REPEATABLE_READ, Map.of()),
+        /** MariaDB's {@code innodb_snapshot_isolation}: a write fails if its row has changed since the snapshot. */
+        INNODB_SNAPSHOT(Connection.TRANSACTION_REPEATABLE_READ, Map.of()),
         SERIALIZABLE(Connection.TRANSACTION_SERIALIZABLE, Map.of());
 
         private final int isolation;
@@ -39,6 +41,10 @@ final class InterleavedNodes implements AutoCloseable {
         Mode(int isolation, Map<String, String> settings) {
             this.isolation = isolation;
             this.settings = settings;
+        }
+
+        int isolation() {
+            return isolation;
         }
     }
 
@@ -49,6 +55,7 @@ final class InterleavedNodes implements AutoCloseable {
     private final List<SessionFactory> nodes;
     private final SessionFactory reference;
     private final OrphanCheck orphans;
+    private final TableDump tables;
     private final List<Step> reads = new ArrayList<>();
 
     /** @param url of an empty database */
@@ -57,17 +64,27 @@ final class InterleavedNodes implements AutoCloseable {
     }
 
     InterleavedNodes(Deployment deployment, String url, InterleavedModel model, Mode mode, Map<String, ?> more) {
+        this(deployment, new PausingConnections(url, mode.isolation), model, mode, more);
+    }
+
+    InterleavedNodes(
+            Deployment deployment,
+            PausingConnections connections,
+            InterleavedModel model,
+            Mode mode,
+            Map<String, ?> more) {
         this.mode = mode;
-        connections = new PausingConnections(url, mode.isolation);
+        this.connections = connections;
         entities = model.entities().toArray(Class<?>[]::new);
         settings.putAll(mode.settings);
         settings.putAll(more);
-        settings.put("hibernate.connection.url", url);
+        settings.put("hibernate.connection.url", connections.url());
         settings.put("hibernate.connection.provider_class", connections);
         nodes = deployment.open(settings, entities);
         settings.put("hibernate.hbm2ddl.auto", "none");
         reference = openWith(Comparison.NO_CACHE);
         orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
+        tables = reference.fromSession(session -> session.doReturningWork(TableDump::new));
         for (Class<?> type : entities) {
             IntStream.range(0, Step.IDS).forEach(id -> addRead(Operation.FIND, type, id, 0));
             if (type.isAnnotationPresent(NaturalIdCache.class)) {
@@ -99,7 +116,7 @@ final class InterleavedNodes implements AutoCloseable {
     }
 
     boolean hitsPrecedeSnapshot() {
-        return mode == Mode.REPEATABLE_READ && connections.isMysqlFamily();
+        return mode.isolation == Connection.TRANSACTION_REPEATABLE_READ && connections.isMysqlFamily();
     }
 
     PausingConnections connections() {
@@ -112,6 +129,7 @@ final class InterleavedNodes implements AutoCloseable {
 
     void truncate() {
         reference.getSchemaManager().truncateMappedObjects();
+        connections.suspendPurge();
         nodes.forEach(node -> node.getCache().evictAllRegions());
         nodes.forEach(EarlyLocks::forgiveWrongPredictions);
     }
@@ -132,6 +150,10 @@ final class InterleavedNodes implements AutoCloseable {
 
     boolean hasOrphans(Connection connection) throws SQLException {
         return orphans.findsAny(connection);
+    }
+
+    Map<String, List<String>> readTables() {
+        return reference.fromSession(session -> session.doReturningWork(tables::read));
     }
 
     Map<Step, String> readUncached() {

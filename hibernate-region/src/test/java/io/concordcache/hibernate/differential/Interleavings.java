@@ -58,7 +58,7 @@ final class Interleavings {
                 events -> ScheduleRunner.run(nodes, events));
     }
 
-    private static Random random(InterleavedModel model, long seed) {
+    static Random random(InterleavedModel model, long seed) {
         return new Random(new SplittableRandom(seed).nextLong() ^ model.name().hashCode());
     }
 

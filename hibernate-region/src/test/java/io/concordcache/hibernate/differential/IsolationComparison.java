@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
 
-/** Runs a schedule without a cache and with Concord, and compares all reads and failures. */
+/** Runs a schedule without a cache and with Concord, and compares all reads, failures, lock waits and the final rows. */
 final class IsolationComparison {
     private final InterleavedNodes nodes;
     private final InterleavedModel model;
@@ -24,9 +24,18 @@ final class IsolationComparison {
         return compare(events, expected, ScheduleRunner.record(nodes, nodes::get, onBegin, events));
     }
 
+    /** Adds no query, so overlapping transactions must take no hits. */
+    Optional<Finding> findOutcomeDifference(List<Event> events) {
+        return compare(events, recordUncached(events), ScheduleRunner.record(nodes, nodes::get, session -> {}, events));
+    }
+
+    Transcript recordUncached(List<Event> events) {
+        return ScheduleRunner.record(nodes, node -> nodes.reference(), session -> {}, events);
+    }
+
     /** Compares on one node, without the added query. A difference counts only if the other cache has none. */
     Optional<Finding> findDisadvantage(SessionFactory other, List<Event> events) {
-        Transcript expected = ScheduleRunner.record(nodes, node -> nodes.reference(), session -> {}, events);
+        Transcript expected = recordUncached(events);
         return compare(events, expected, ScheduleRunner.record(nodes, node -> nodes.get(0), session -> {}, events))
                 .filter(found -> ScheduleRunner.record(nodes, node -> other, session -> {}, events)
                         .mismatch(expected)

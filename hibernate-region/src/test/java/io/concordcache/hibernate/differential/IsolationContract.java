@@ -2,16 +2,11 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
-import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
 import io.concordcache.raft.fuzz.Seeds;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,55 +14,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** At each isolation level, overlapping transactions read, fail and commit as they do without a cache. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(QuietHibernate.class)
-abstract class IsolationContract {
+abstract class IsolationContract extends OutcomeContract {
     private static final long FIRST_SEED = Seeds.of("interleaved.first", 0);
-
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private DatabaseServer server;
-
-    /** Numbers the subclasses from 0, so that each mapping meets each level on one of their servers. */
-    abstract int serverIndex();
-
-    abstract DatabaseServer startServer(Path directory) throws Exception;
-
-    String createDatabase(Mode level) {
-        return server.createDatabase();
-    }
-
-    final <T extends AutoCloseable> T closeLater(T resource) {
-        opened.push(resource);
-        return resource;
-    }
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        server = startServer(directory);
-    }
-
-    @AfterAll
-    void stop() throws Exception {
-        while (!opened.isEmpty()) {
-            opened.pop().close();
-        }
-    }
-
-    static List<Mode> levels() {
-        return List.of(Mode.READ_UNCOMMITTED, Mode.READ_COMMITTED, Mode.REPEATABLE_READ, Mode.SERIALIZABLE);
-    }
 
     @ParameterizedTest
     @MethodSource("levels")
@@ -110,12 +65,12 @@ abstract class IsolationContract {
         }
     }
 
-    private void compare(Layout layout, Mode level, InterleavedModel model, int defaultRounds) throws Exception {
+    final void compare(Layout layout, Mode level, InterleavedModel model, int defaultRounds) throws Exception {
         int rounds = Integer.getInteger("interleaved.rounds", defaultRounds);
         try (Deployment deployment = new Deployment(layout);
                 InterleavedNodes nodes = new InterleavedNodes(deployment, createDatabase(level), model, level)) {
             IsolationComparison comparison = new IsolationComparison(nodes, model);
-            boolean expectsHits = level == Mode.READ_COMMITTED || level == Mode.REPEATABLE_READ;
+            boolean expectsHits = level != Mode.READ_UNCOMMITTED && level != Mode.SERIALIZABLE;
             assertNoFinding(
                     model, rounds, comparison::findDifference, () -> !expectsHits || Interleavings.hits(nodes, 0) > 0);
             if (expectsHits) {

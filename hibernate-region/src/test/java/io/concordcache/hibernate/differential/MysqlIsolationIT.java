@@ -1,8 +1,10 @@
 package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import io.concordcache.hibernate.stress.Database;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 @Tag("system")
@@ -18,5 +20,15 @@ class MysqlIsolationIT extends IsolationContract {
         DatabaseServer server = closeLater(DatabaseServer.start(Database.MYSQL, directory));
         closeLater(new LockWaitCanceller(server.adminUrl(server.createDatabase())));
         return server;
+    }
+
+    @Override
+    long firstWriterSeed() {
+        return 7;
+    }
+
+    @Override
+    List<Mode> criticalLevels() {
+        return List.of(Mode.REPEATABLE_READ);
     }
 }

@@ -33,14 +33,46 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
     private final int isolation;
     private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
     private final ThreadLocal<Consumer<Point>> listener = ThreadLocal.withInitial(() -> point -> {});
+    private Connection snapshotHolder;
+    private boolean reportsReadCommitted;
 
     PausingConnections(String url, int isolation) {
         this.url = url;
         this.isolation = isolation;
     }
 
+    /** Hides the real level, for a canary. */
+    PausingConnections reportingReadCommitted() {
+        reportsReadCommitted = true;
+        return this;
+    }
+
+    String url() {
+        return url;
+    }
+
     boolean isMysqlFamily() {
-        return NativeCalls.Syntax.of(url) == NativeCalls.Syntax.MYSQL;
+        return url.startsWith("jdbc:mariadb:") || url.startsWith("jdbc:mysql:");
+    }
+
+    boolean isDerby() {
+        return url.startsWith("jdbc:derby:");
+    }
+
+    /** Keeps InnoDB from purging the index entries that are deleted from now on, which would widen gap locks at random times. */
+    void suspendPurge() {
+        if (isMysqlFamily()) {
+            try {
+                if (snapshotHolder == null) {
+                    snapshotHolder = DriverManager.getConnection(url);
+                }
+                try (Statement statement = snapshotHolder.createStatement()) {
+                    statement.execute("start transaction with consistent snapshot");
+                }
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        }
     }
 
     /** Reports the points that the work passes on this thread. */
@@ -60,8 +92,10 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
             return pooled;
         }
         Connection connection = DriverManager.getConnection(url);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(isMysqlFamily() ? "set innodb_lock_wait_timeout = 0" : "set lock_timeout = 1");
+        if (!isDerby()) { // where the timeout is a property of the database
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(isMysqlFamily() ? "set innodb_lock_wait_timeout = 0" : "set lock_timeout = 1");
+            }
         }
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(false);
@@ -76,6 +110,9 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
     }
 
     private Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        if (reportsReadCommitted && method.getName().equals("getTransactionIsolation")) {
+            return Connection.TRANSACTION_READ_COMMITTED;
+        }
         boolean writes = WRITES.contains(method.getName());
         boolean pauses = writes || method.getName().equals("commit");
         if (pauses) {
@@ -117,6 +154,9 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
 
     @Override
     public void close() throws SQLException {
+        if (snapshotHolder != null) {
+            snapshotHolder.close();
+        }
         while (!idle.isEmpty()) {
             idle.pop().close();
         }

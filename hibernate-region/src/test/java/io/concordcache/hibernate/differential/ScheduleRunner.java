@@ -26,6 +26,9 @@ final class ScheduleRunner {
     private static final Set<Operation> NEED_NO_ROW =
             Set.of(Operation.INSERT, Operation.BULK_UPDATE, Operation.BULK_DELETE);
 
+    /** Elsewhere a hit can change which method of Hibernate meets a failure, and so the exception that wraps it. */
+    private static final Set<Action> WITHOUT_HITS = Set.of(Action.DIRECT_WRITE, Action.LOCKING_READ, Action.SUM);
+
     private final InterleavedNodes nodes;
     private final IntFunction<SessionFactory> factories;
     private final Consumer<SharedSessionContract> onBegin;
@@ -76,6 +79,7 @@ final class ScheduleRunner {
         new ScheduleRunner(nodes, factories, onBegin, transcript).run(events).ifPresent(found -> {
             throw new AssertionError(found);
         });
+        transcript.add("final rows", nodes.readTables());
         return transcript;
     }
 
@@ -142,10 +146,16 @@ final class ScheduleRunner {
                 close(call.session());
             }
         } catch (RuntimeException | AssertionError e) {
-            Throwable cause =
-                    Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (outer, inner) -> inner);
-            note(call, ScriptRunner.FAILED + kind(cause));
-            if (isThrownByConcord(cause)) {
+            Throwable cause = rootCause(e);
+            note(
+                    call,
+                    ScriptRunner.FAILED
+                            + kind(cause)
+                            + (WITHOUT_HITS.contains(call.action())
+                                    ? " as " + e.getClass().getSimpleName()
+                                    : ""));
+            boolean isCompared = cause instanceof SQLException && WITHOUT_HITS.contains(call.action());
+            if (!isCompared && isThrownByConcord(cause)) {
                 report(call + " throws " + cause + " at "
                         + Stream.of(cause.getStackTrace()).limit(5).toList());
             }
@@ -153,10 +163,19 @@ final class ScheduleRunner {
         }
     }
 
+    /** Stops at the innermost {@link SQLException}, below which Derby has an internal one. */
+    private static Throwable rootCause(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .reduce(
+                        failure,
+                        (outer, inner) ->
+                                outer instanceof SQLException && !(inner instanceof SQLException) ? outer : inner);
+    }
+
     /** Hibernate rejects a reference to a deleted row itself if it has loaded the referrer, which a hit may leave as a proxy. */
     private static String kind(Throwable cause) {
         String kind = cause instanceof SQLException sql
-                ? "SQLSTATE " + sql.getSQLState()
+                ? "SQLSTATE " + sql.getSQLState() + ", error " + sql.getErrorCode()
                 : cause.getClass().getSimpleName();
         return kind.startsWith("SQLSTATE 23") || kind.startsWith("Transient") ? "constraint" : kind;
     }
@@ -183,6 +202,9 @@ final class ScheduleRunner {
                 open.steps.clear();
                 readInTransaction(open.session, "S" + call.session());
             }
+            case DIRECT_WRITE -> note(call, direct(open).write(call.step()));
+            case LOCKING_READ -> note(call, direct(open).lock(call.step()));
+            case SUM -> note(call, direct(open).sum(call.step()));
             case COMMIT_AND_CONTINUE -> {
                 open.session.getTransaction().commit();
                 open.session.beginTransaction();
@@ -193,7 +215,11 @@ final class ScheduleRunner {
         }
     }
 
-    private void note(Object call, String answer) {
+    private DirectCalls direct(OpenSession open) {
+        return new DirectCalls(open.session, nodes);
+    }
+
+    private void note(Object call, Object answer) {
         if (transcript != null) {
             transcript.add(call, answer);
         }
@@ -272,6 +298,12 @@ final class ScheduleRunner {
         for (int pass = 1; pass <= 2; pass++) {
             compare("pass " + pass + " of node " + node, committed, nodes.read(factories.apply(node)));
         }
+    }
+
+    void checkpoint(int node) {
+        List.copyOf(sessions.keySet()).forEach(this::close);
+        note("rows", nodes.readTables());
+        readAll(node);
     }
 
     void evictAll(int node) {

@@ -270,7 +270,7 @@ final class ScriptRunner {
         return persister(step).getRootEntityDescriptor().getJavaType().getJavaTypeClass();
     }
 
-    private String table(Step step) {
+    String table(Step step) {
         return persister(step).getIdentifierTableDetails().getTableName();
     }
 

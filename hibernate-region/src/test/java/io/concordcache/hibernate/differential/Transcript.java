@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** What the transactions of one run of a schedule have read, and which of their calls have failed. */
+/** What the transactions of one run of a schedule have read, which of their calls have failed or blocked, and the rows that they have left. */
 final class Transcript {
     private final List<String> lines = new ArrayList<>();
 
     void add(Object call, Object answer) {
         lines.add(call + ": " + answer);
+    }
+
+    List<String> lines() {
+        return List.copyOf(lines);
     }
 
     String line(int index) {
