@@ -71,7 +71,8 @@ public final class LoadHistory {
         if (write.when() instanceof Condition.AbsentUnderSoftLock since) {
             return write.when(new Condition.AbsentUnderSoftLock(advance(write, since.stamp()), since.own()));
         }
-        return !isCheck && write.when() instanceof Condition.UnwrittenSince since
+        // A refresh itself is not advanced, because it would replace a newer load.
+        return isCheck && write.when() instanceof Condition.UnwrittenSince since
                 ? write.when(new Condition.UnwrittenSince(advance(write, since.stamp())))
                 : write;
     }

@@ -25,7 +25,9 @@ class LoadHistoryTest {
     }
 
     private Command admit(Bytes key, Condition when) {
-        Command load = new Command.Write(cache, key, when, PUT, Command.Returning.NOTHING, Command.Write.LOAD);
+        Command load = when instanceof Condition.UnwrittenSince
+                ? new Command.Write(cache, key, when, new Mutation.Touch(Expiry.UNCHANGED))
+                : new Command.Write(cache, key, when, PUT, Command.Returning.NOTHING, Command.Write.LOAD);
         return client.machine
                 .state()
                 .loads()

@@ -5,6 +5,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
@@ -127,12 +128,17 @@ public final class Refresher<K, V> {
 
         /** Replaces the entry, or removes it if the value is null, unless it was written after the load timestamp. Works also after {@link #close}. */
         public boolean store(@Nullable Bytes value, long stamp) {
-            // A marked refresh passes over earlier loads, so it must know that no newer one has replaced its entry.
-            boolean isMarked = value != null
-                    && stamp != Stamp.ZERO
-                    && client.loadObserver().marksLoads()
-                    && isCurrent();
-            return replace(key, value, condition(stamp), isMarked ? Command.Write.LOAD : 0);
+            if (value == null || stamp == Stamp.ZERO || !client.loadObserver().marksLoads()) {
+                return replace(key, value, condition(stamp), 0);
+            }
+            // The check ignores loads. The write does not, so it cannot replace one that followed the claim.
+            Command.Write check =
+                    new Command.Write(client.cacheId(), key, condition(stamp), new Mutation.Touch(Expiry.UNCHANGED));
+            if (!client.tryWrites(List.of(check)).get(0).held()) {
+                client.loads().refused.increment();
+                return false;
+            }
+            return replace(key, value, when, Command.Write.LOAD);
         }
 
         /** Returns whether the entry is unchanged. */
