@@ -41,6 +41,9 @@ final class ServerProbe {
     /** One for each value of the read-only flag, by which some drivers switch servers. */
     private final AtomicReferenceArray<@Nullable Answer> answers = new AtomicReferenceArray<>(2);
 
+    /** When a transaction was last found read-only, which tells nothing about the server. Indexed like {@link #answers}. */
+    private final AtomicReferenceArray<@Nullable Long> inconclusiveNanos = new AtomicReferenceArray<>(2);
+
     ServerProbe(Connection driver) throws SQLException {
         DatabaseMetaData metaData = driver.getMetaData();
         product = String.valueOf(metaData.getDatabaseProductName()).toLowerCase(Locale.ROOT);
@@ -100,7 +103,7 @@ final class ServerProbe {
         Server unanswered = last != null && last.server.reportsReplica ? last.server : Server.UNKNOWN;
         Answer next;
         try {
-            Server server = isPostgresql ? askPostgresql(driver, point) : askMysql(driver, point);
+            Server server = isPostgresql ? askPostgresql(driver, point, slot, nowNanos) : askMysql(driver, point);
             if (server == null) {
                 return unanswered;
             }
@@ -134,7 +137,7 @@ final class ServerProbe {
     }
 
     /** Returns null if only a select can tell, and would fix the snapshot of the application's transaction. */
-    private @Nullable Server askPostgresql(Connection driver, ProbePoint point)
+    private @Nullable Server askPostgresql(Connection driver, ProbePoint point, int slot, long nowNanos)
             throws SQLException, ReflectiveOperationException {
         boolean isAutoCommit = driver.getAutoCommit();
         String state = transactionState == null
@@ -149,8 +152,12 @@ final class ServerProbe {
                 }
             }
         }
-        if (state.equals("OPEN") && isWritable(driver)) {
-            return new Server(address, false);
+        Long asked = inconclusiveNanos.get(slot);
+        if (state.equals("OPEN") && (asked == null || nowNanos - asked >= VALIDITY_NANOS)) {
+            if (isWritable(driver)) {
+                return new Server(address, false);
+            }
+            inconclusiveNanos.set(slot, nowNanos);
         }
         return point == ProbePoint.BEFORE_STATEMENT && !state.equals("FAILED") ? queryInSavepoint(driver) : null;
     }

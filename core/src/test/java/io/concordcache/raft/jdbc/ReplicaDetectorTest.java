@@ -113,4 +113,35 @@ class ReplicaDetectorTest {
         assertThat(detector.role(stub(Connection.class, Map.of()), ProbePoint.AFTER_BEGIN))
                 .isEqualTo(ServerRole.UNKNOWN);
     }
+
+    public interface PostgresqlConnection extends Connection {
+        String getTransactionState();
+    }
+
+    @Test
+    void anInconclusiveQuestionIsAskedOnceAMinute() {
+        ResultSet row = stub(ResultSet.class, Map.of("next", () -> true, "getString", () -> "on", "close", () -> 0));
+        DatabaseMetaData metaData = stub(DatabaseMetaData.class, Map.of("getDatabaseProductName", () -> "PostgreSQL"));
+        Connection connection = stub(
+                PostgresqlConnection.class,
+                Map.of(
+                        "getMetaData",
+                        () -> metaData,
+                        "isReadOnly",
+                        () -> true,
+                        "getAutoCommit",
+                        () -> false,
+                        "getTransactionState",
+                        () -> "OPEN",
+                        "createStatement",
+                        () -> {
+                            statements++;
+                            return stub(Statement.class, Map.of("executeQuery", () -> row, "close", () -> 0));
+                        }));
+        for (int i = 0; i < 10; i++) {
+            assertThat(detector.role(connection, ProbePoint.ANY_TIME)).isEqualTo(ServerRole.UNKNOWN);
+            nanos += ServerProbe.VALIDITY_NANOS / 5;
+        }
+        assertThat(statements).isEqualTo(2);
+    }
 }

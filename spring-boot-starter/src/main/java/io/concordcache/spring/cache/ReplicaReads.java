@@ -6,6 +6,8 @@ import io.concordcache.raft.jdbc.ServerRole;
 import io.concordcache.raft.jdbc.StreamingState;
 import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.transactions.SourceLag;
+import java.lang.ref.WeakReference;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,18 +15,26 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Records when threads read from a replica, so that their loads can be backdated. Loaded only with Spring JDBC. Thread-safe. */
 final class ReplicaReads {
+    /** The reference is weak, because a connection may refer to its holder. */
+    private record Use(ServerRole role, WeakReference<Connection> connection) {
+        boolean isOf(BoundConnection bound) {
+            return connection.refersTo(bound.connection());
+        }
+    }
+
     private final Duration lag;
     private final ReplicaSources sources;
 
     /** The server that each of Spring's resource holders has used. A persistence context keeps a replica's data beyond its transaction. */
-    private final Map<Object, ServerRole> holders = Caffeine.newBuilder()
+    private final Map<Object, Use> holders = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
-            .<Object, ServerRole>build()
+            .<Object, Use>build()
             .asMap();
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application
@@ -32,7 +42,7 @@ final class ReplicaReads {
 
     private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
 
-    /** No transaction is inspected in an application without cached methods. */
+    /** No transaction is inspected in an application without a Spring cache manager of Concord's. */
     private volatile boolean hasLoads;
 
     ReplicaReads(ReplicaSettings settings) {
@@ -51,7 +61,7 @@ final class ReplicaReads {
         sources.findPrimaries();
     }
 
-    /** Announces cached methods, whose first call may come while a result is open. */
+    /** Announces a cache manager. Its first load, which needs no annotation, may come too late to ask the connection that was read. */
     void expectLoads() {
         hasLoads = true;
     }
@@ -63,11 +73,10 @@ final class ReplicaReads {
      */
     void afterBegin(@Nullable Object own) {
         if (hasLoads) {
-            // A persistence context may have another connection by now, unlike an outer transaction that is reading a
-            // result.
             for (Object holder :
                     TransactionSynchronizationManager.getResourceMap().values()) {
-                if (holders.get(holder) == ServerRole.PRIMARY && !isStreaming(holder)) {
+                Use use = holders.get(holder);
+                if (use != null && use.role == ServerRole.PRIMARY && !keepsServer(holder, use, own)) {
                     holders.remove(holder);
                 }
             }
@@ -75,10 +84,13 @@ final class ReplicaReads {
         }
     }
 
-    private static boolean isStreaming(Object holder) {
+    /** A holder may use another server by now, unless it has the same connection for an outer transaction or an open result. */
+    private static boolean keepsServer(Object holder, Use use, @Nullable Object own) {
+        boolean isOuter = holder instanceof ConnectionHolder && own != null && !holder.equals(own);
         return BoundConnection.all().stream()
                 .anyMatch(bound -> bound.holder().equals(holder)
-                        && StreamingState.of(bound.connection()) == StreamingState.STREAMING);
+                        && use.isOf(bound)
+                        && (isOuter || StreamingState.of(bound.connection()) == StreamingState.STREAMING));
     }
 
     /** Precedes the commit or rollback of the transaction with this resource holder. */
@@ -96,19 +108,25 @@ final class ReplicaReads {
             return;
         }
         for (BoundConnection bound : BoundConnection.all()) {
-            if (holders.getOrDefault(bound.holder(), ServerRole.UNKNOWN) == ServerRole.UNKNOWN) {
-                holders.put(
-                        bound.holder(),
-                        sources.roleOf(
-                                bound.source(),
-                                bound.connection(),
-                                bound.holder().equals(own) ? point : ProbePoint.ANY_TIME));
+            Use last = holders.get(bound.holder());
+            if (last == null || last.role == ServerRole.UNKNOWN) {
+                ServerRole role = roleOf(bound, last, bound.holder().equals(own) ? point : ProbePoint.ANY_TIME);
+                holders.put(bound.holder(), new Use(role, new WeakReference<>(bound.connection())));
             }
         }
         if (TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(holder -> holders.getOrDefault(holder, ServerRole.PRIMARY) != ServerRole.PRIMARY)) {
+                .map(holders::get)
+                .anyMatch(use -> use != null && use.role != ServerRole.PRIMARY)) {
             recordRead();
         }
+    }
+
+    /** A server that is still unknown when its transaction ends or its connection is replaced counts as a replica from then on. */
+    private ServerRole roleOf(BoundConnection bound, @Nullable Use unanswered, ProbePoint point) {
+        ServerRole role = sources.roleOf(bound.source(), bound.connection(), point);
+        boolean isTooLate = (unanswered != null && !unanswered.isOf(bound))
+                || (role == ServerRole.UNKNOWN && point == ProbePoint.BEFORE_STATEMENT);
+        return isTooLate ? ServerRole.REPLICA : role;
     }
 
     private void recordRead() {
