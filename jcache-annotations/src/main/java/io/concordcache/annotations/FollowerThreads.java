@@ -22,7 +22,7 @@ final class FollowerThreads {
             Stream.generate(FollowerThreads::newPool).limit(TIERS).toList();
     private static final List<StarvationGuard> GUARDS = POOLS.stream()
             .map(pool -> new StarvationGuard(
-                    "resumed @ComputeOnce calls", pool, THREADS, FollowerThreads::newReservedThread))
+                    "resumed @ComputeOnce calls", pool, THREADS, task -> newReservedThread(pool, task)))
             .toList();
 
     private FollowerThreads() {}
@@ -47,8 +47,8 @@ final class FollowerThreads {
         return thread;
     }
 
-    private static Thread newReservedThread(Runnable task) {
-        Thread thread = new Thread(null, task, "jcache-annotations-follower", 0, false);
+    private static Thread newReservedThread(ForkJoinPool pool, Runnable task) {
+        Thread thread = new ReservedThread(pool, task);
         thread.setContextClassLoader(null);
         thread.setDaemon(true);
         return thread;
@@ -56,11 +56,22 @@ final class FollowerThreads {
 
     /** Returns the tier for the calls that the current thread makes or waits for. */
     static int nextTier() {
-        ForkJoinPool own = ForkJoinTask.getPool();
+        ForkJoinPool own =
+                Thread.currentThread() instanceof ReservedThread reserved ? reserved.pool : ForkJoinTask.getPool();
         return own == null ? 0 : Math.min(POOLS.indexOf(own) + 1, TIERS - 1);
     }
 
     static void execute(int tier, int kind, Runnable task) {
         GUARDS.get(tier).execute(task, kind);
+    }
+
+    /** Has the tier of the pool whose tasks it runs. */
+    private static final class ReservedThread extends Thread {
+        private final ForkJoinPool pool;
+
+        ReservedThread(ForkJoinPool pool, Runnable task) {
+            super(null, task, "jcache-annotations-follower", 0, false);
+            this.pool = pool;
+        }
     }
 }

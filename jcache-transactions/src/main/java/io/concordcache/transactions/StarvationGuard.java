@@ -58,7 +58,7 @@ public final class StarvationGuard implements Executor {
         this.factory = factory;
     }
 
-    /** Submits a task whose kind is the caller's stack trace. That is too expensive to take unless the pool has stalled. */
+    /** Submits a task whose kind is the caller's stack trace. That is too expensive to take unless the pool has stalled; until then it is the task's class. */
     @Override
     public void execute(Runnable task) {
         boolean hasStalled = pending.get() >= poolSize && System.nanoTime() - progressNanos >= STALL_NANOS;
@@ -121,12 +121,12 @@ public final class StarvationGuard implements Executor {
         for (Iterator<Job> jobs = waiting.descendingIterator();
                 jobs.hasNext() && reservedKinds.size() < MAX_RESERVED; ) {
             Job job = jobs.next();
-            if (job.kind == UNKNOWN) {
-                if (reservedKinds.size() < MAX_RESERVED / 4) { // guesses must leave threads for known kinds
-                    reserve(System.identityHashCode(job), job::runOnce);
-                }
-            } else if (job.kind != blocked.kind) {
+            if (job.kind != blocked.kind) {
                 reserve(job.kind, () -> runAll(job.kind));
+            }
+            // One class may stand for different code. These guesses must leave threads for known kinds.
+            if (job.isKindVague && reservedKinds.size() < MAX_RESERVED / 4) {
+                reserve(System.identityHashCode(job), job::runOnce);
             }
         }
     }
@@ -165,7 +165,8 @@ public final class StarvationGuard implements Executor {
                 System.Logger.Level.WARNING,
                 "All threads for " + subject + " are blocked: none has finished for " + REPORT_SECONDS + " s, and "
                         + waiting.size() + " tasks are queued. If this stack trace shows application code, give it a"
-                        + " timeout or an executor of its own; otherwise check that the store is available",
+                        + " timeout or an executor of its own. Otherwise the threads wait for a slow loader,"
+                        + " writer or listener, or for the store",
                 where);
     }
 
@@ -173,12 +174,14 @@ public final class StarvationGuard implements Executor {
     private final class Job implements Runnable {
         private final AtomicReference<@Nullable Runnable> task;
         private final int kind;
+        private final boolean isKindVague;
         private final long queuedNanos = System.nanoTime();
         private volatile @Nullable Thread thread;
 
         Job(Runnable task, int kind) {
             this.task = new AtomicReference<>(task);
-            this.kind = kind;
+            this.isKindVague = kind == UNKNOWN;
+            this.kind = isKindVague ? task.getClass().hashCode() : kind;
         }
 
         @Override

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.log.LogLines;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +43,7 @@ class StarvationGuardTest {
                 assertThat(log.all())
                         .singleElement()
                         .asString()
-                        .contains("stuck tasks", "4 s", "an executor of its own");
+                        .contains("stuck tasks", "4 s", "loader", "an executor of its own");
             });
             assertThat(blocked.getQueueLength()).isEqualTo(1 + 64);
         } finally {
@@ -49,5 +51,25 @@ class StarvationGuardTest {
             blocked.release(2 * TASKS);
         }
         await().untilAsserted(() -> assertThat(finished).hasValue(2 * TASKS));
+    }
+
+    @Test
+    void aTaskInTheMiddleOfABurstIsToldApartByItsClass() {
+        Semaphore loaded = new Semaphore(0);
+        List<Runnable> queue = new ArrayList<>();
+        StarvationGuard guard = new StarvationGuard("tasks", queue::add, 1, Thread::new);
+        Runnable hit = () -> {
+            loaded.acquireUninterruptibly();
+            finished.incrementAndGet();
+        };
+        for (int i = 0; i <= 40; i++) {
+            guard.execute(i == 20 ? () -> loaded.release(40) : hit, 0); // no stack trace is taken in a burst
+        }
+        new Thread(() -> queue.forEach(Runnable::run)).start();
+        try {
+            await().untilAsserted(() -> assertThat(finished).hasValue(40));
+        } finally {
+            loaded.release(40);
+        }
     }
 }

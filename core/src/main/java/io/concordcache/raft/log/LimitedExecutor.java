@@ -154,7 +154,8 @@ public final class LimitedExecutor implements Executor {
                 .warn(
                         "All {} threads for {} are blocked: none has finished for {} s, and {} tasks are queued. If"
                                 + " this stack trace shows application code, give it a timeout or an executor of its"
-                                + " own; otherwise check that the store is available",
+                                + " own. Otherwise the threads wait for a slow loader,"
+                                + " writer or listener, or for the store",
                         standstill.threads,
                         subject,
                         REPORT_SECONDS,

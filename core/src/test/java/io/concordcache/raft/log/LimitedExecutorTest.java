@@ -65,7 +65,7 @@ class LimitedExecutorTest {
                         .anyMatch(line ->
                                 line.contains("forgotten tasks are blocked: none has finished for 4 s, and 2 tasks"))
                         .anyMatch(line -> line.contains("passed tasks"))
-                        .allMatch(line -> line.contains("an executor of its own"));
+                        .allMatch(line -> line.contains("an executor of its own") && line.contains("loader"));
             });
         } finally {
             release.complete(true);

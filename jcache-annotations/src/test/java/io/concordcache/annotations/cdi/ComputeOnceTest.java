@@ -433,12 +433,16 @@ class ComputeOnceTest {
     }
 
     @Test
-    void blockedWaitersDoNotStarveTheWaiterOfAnotherKey() {
+    void blockedWaitersDoNotStarveTheWaitersOfAnotherKey() {
         Slow slow = start();
         slow.stage("k");
         slow.stage("awaited");
         Semaphore loaded = new Semaphore(0);
-        slow.stage("awaited").thenRun(() -> loaded.release(100));
+        CompletableFuture<?> first = slow.stage("awaited").toCompletableFuture();
+        CompletableFuture<?> second = slow.stage("awaited").toCompletableFuture();
+        // Whichever runs first, on a reserved thread, waits for the other.
+        CompletableFuture.allOf(first.thenRun(second::join), second.thenRun(first::join))
+                .thenRun(() -> loaded.release(100));
         CompletableFuture<?>[] stages = Stream.generate(() ->
                         slow.stage("k").thenRun(loaded::acquireUninterruptibly).toCompletableFuture())
                 .limit(100)

@@ -51,6 +51,22 @@ final class AsyncLoadCoordinator {
         }
     }
 
+    /** Ends a load. The pool tells tasks apart by their classes, so blocked stages of hits cannot starve it. */
+    private record StoreStep(Runnable step) implements Runnable {
+        @Override
+        public void run() {
+            step.run();
+        }
+    }
+
+    /** Like {@link StoreStep}, for a call that has joined the load. */
+    private record JoinStep(Runnable step) implements Runnable {
+        @Override
+        public void run() {
+            step.run();
+        }
+    }
+
     AsyncLoadCoordinator(SpringCache cache, Executor pool) {
         this.cache = cache;
         this.pool = pool;
@@ -111,7 +127,7 @@ final class AsyncLoadCoordinator {
                                             value instanceof SharedResult shared ? shared.copyOrOriginal() : null)
                                     : CompletableFuture.<@Nullable Object>completedFuture(copy.get());
                         },
-                        pool);
+                        step -> pool.execute(new JoinStep(step)));
     }
 
     private CompletableFuture<@Nullable Object> runLoader(Call call, Flight<GuardedLoad> mine) {
@@ -136,7 +152,8 @@ final class AsyncLoadCoordinator {
                         mine.complete(Causes.of(failure) instanceof CancellationException ? null : loading, null);
                     }
                 })
-                .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
+                .<@Nullable Object>thenApplyAsync(
+                        value -> store(call, mine, value), step -> call.executor.execute(new StoreStep(step)));
     }
 
     private @Nullable Object store(Call call, Flight<GuardedLoad> mine, @Nullable Object value) {
