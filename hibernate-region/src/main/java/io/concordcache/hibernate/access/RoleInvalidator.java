@@ -16,6 +16,7 @@ import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -125,9 +126,9 @@ public final class RoleInvalidator {
     }
 
     private List<Bytes> keysOf(SharedSessionContractImplementor session, List<Object> spellings) {
-        return spellings.stream()
-                .map(each -> context.keys().ofParts(each, role, session.getTenantIdentifier()))
-                .toList();
+        List<Bytes> keys = new ArrayList<>(spellings.size());
+        spellings.forEach(each -> keys.add(context.keys().ofParts(each, role, session.getTenantIdentifier())));
+        return keys;
     }
 
     private RoleLock ofAllTenants(List<Object> spellings) {

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.compat;
 
 import java.sql.Connection;
 import java.util.function.Consumer;
+import org.hibernate.SessionEventListener;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -51,10 +52,11 @@ public final class ConnectionObserver {
         if (Proxies.isProxy(jdbc.getLogicalConnection())) {
             return;
         }
+        UserFinder users = new UserFinder(session);
         Proxies.decorate(Coupling.LOGICAL_CONNECTION.member(), jdbc, (method, arguments, invocation) -> {
             Object result = invocation.proceed();
             if (Coupling.PHYSICAL_CONNECTION.hasName(method) && result instanceof Connection connection) {
-                listener.onUse(session, connection, user());
+                listener.onUse(session, connection, users.find());
             }
             return result;
         });
@@ -73,6 +75,39 @@ public final class ConnectionObserver {
     private static LogicalConnectionImplementor logicalConnection(SharedSessionContractImplementor session) {
         return (LogicalConnectionImplementor)
                 Proxies.targetOf(session.getJdbcCoordinator().getLogicalConnection());
+    }
+
+    /** Spares the stack walk for each statement after the session's first, because Hibernate announces them. */
+    private static final class UserFinder implements SessionEventListener {
+        private static final long serialVersionUID = 1;
+
+        private final transient SharedSessionContractImplementor session;
+        private boolean isListening;
+        private boolean isPreparing;
+
+        UserFinder(SharedSessionContractImplementor session) {
+            this.session = session;
+        }
+
+        User find() {
+            User user = isPreparing ? User.HIBERNATE : user();
+            isPreparing = false;
+            if (user == User.HIBERNATE && !isListening) {
+                isListening = true;
+                session.getEventListenerManager().addListener(this);
+            }
+            return user;
+        }
+
+        @Override
+        public void jdbcPrepareStatementStart() {
+            isPreparing = true;
+        }
+
+        @Override
+        public void jdbcPrepareStatementEnd() {
+            isPreparing = false;
+        }
     }
 
     private static User user() {

@@ -43,15 +43,23 @@ public record RowValues(Map<String, @Nullable Object> values) {
 
     /** Returns a row in which the other's values replace this one's. */
     public RowValues with(RowValues other) {
+        if (values.isEmpty() || other.values.isEmpty()) {
+            return values.isEmpty() ? other : this;
+        }
         Map<String, @Nullable Object> both = new HashMap<>(values);
         both.putAll(other.values);
         return new RowValues(both);
     }
 
     public RowValues filter(Predicate<String> isKept) {
-        Map<String, @Nullable Object> some = new HashMap<>(values);
-        some.keySet().removeIf(isKept.negate());
-        return new RowValues(some);
+        for (String column : values.keySet()) {
+            if (!isKept.test(column)) {
+                Map<String, @Nullable Object> some = new HashMap<>(values);
+                some.keySet().removeIf(isKept.negate());
+                return new RowValues(some);
+            }
+        }
+        return this;
     }
 
     /** Returns whether both rows have the column, with the same value. */

@@ -250,7 +250,8 @@ public final class MappedTable {
 
     /** Returns false if custom SQL or a discriminator gives one of the columns a value that is no parameter. */
     public boolean storesAsBound(List<String> some) {
-        return some.stream().allMatch(column -> !unbound.contains(column) || rowKey.contains(column));
+        return unbound.isEmpty()
+                || some.stream().allMatch(column -> !unbound.contains(column) || rowKey.contains(column));
     }
 
     /** Returns the entities and collections that write the table, whether or not they are cached. */

@@ -86,7 +86,11 @@ final class MutationTranslator {
                 opaque.add(column);
             }
         });
-        opaque.addAll(defaulted());
+        for (String column : table.columns()) {
+            if (!assigned.columns().contains(column) && hasDefault(column)) {
+                opaque.add(column);
+            }
+        }
         opaque.removeAll(assigned.columns());
         Set<String> columns = new HashSet<>(entity.layout().mapped());
         columns.addAll(written);
@@ -186,13 +190,9 @@ final class MutationTranslator {
                         .toList();
     }
 
-    private List<String> defaulted() {
+    private boolean hasDefault(String column) {
         DatabaseSchema schema = context.database().schema();
-        return schema == null
-                ? List.of()
-                : table.columns().stream()
-                        .filter(column -> schema.defaulted().contains(table.name() + "." + column))
-                        .toList();
+        return schema != null && schema.defaulted().contains(table.name() + "." + column);
     }
 
     private RowValues assigned() {
@@ -205,7 +205,7 @@ final class MutationTranslator {
     }
 
     private RowValues plain(Map<String, @Nullable Object> values) {
-        return normalize(values).filter(column -> !table.isTransformed(column));
+        return values.isEmpty() ? RowValues.EMPTY : normalize(values).filter(column -> !table.isTransformed(column));
     }
 
     private static RowValues normalize(Map<String, @Nullable Object> values) {
