@@ -55,6 +55,7 @@ public final class DatabaseProbe {
     private final ReplicaDetector replicas;
     private final DatabaseSettings.Handling hiddenTriggers;
     private final boolean isAmbiguous;
+    private final boolean respectsIsolation;
     private final RowVisibility visibility;
     /** The unknown tables that a statement has looked for. */
     private final Set<String> sought = ConcurrentHashMap.newKeySet();
@@ -81,6 +82,7 @@ public final class DatabaseProbe {
             ReplicaDetector replicas) {
         this.replicas = replicas;
         hiddenTriggers = settings.visibility().hiddenTriggers();
+        respectsIsolation = settings.visibility().isolation() == DatabaseSettings.Handling.RESPECT;
         this.factory = factory;
         this.mapping = mapping;
         identity = settings.database().isEmpty() ? null : settings.database();
@@ -348,7 +350,13 @@ public final class DatabaseProbe {
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
-                return readFirst(connection);
+                DatabaseSchema found = readFirst(connection);
+                if (respectsIsolation
+                        && mvcc == MvccDatabase.MYSQL
+                        && Objects.equals(isolation, Connection.TRANSACTION_REPEATABLE_READ)) {
+                    SnapshotIsolationCheck.run(connection, factory);
+                }
+                return found;
             }));
         } catch (SQLException | RuntimeException | AbstractMethodError e) { // old drivers lack getSchema
             if (!hasWarned) {

@@ -58,7 +58,7 @@ public final class MissingIndexes {
                 (last, next) -> new Finding(next.atNanos, Math.min(2 * last.pauseNanos, LAST_PAUSE_NANOS)));
         if (now.pauseNanos == FIRST_PAUSE_NANOS) {
             LOG.warn(
-                    "Writes clear the roles that read {}, because finding their keys would scan its more than {} rows. To keep them cached, run: {}",
+                    "A write to a row that {} refers to clears all cached referrers, because finding them would scan over {} rows. To keep the others cached, run: {}",
                     table.sqlName(),
                     MAX_SCANNED_ROWS,
                     createIndex(table, columns.stream().sorted().toList()));

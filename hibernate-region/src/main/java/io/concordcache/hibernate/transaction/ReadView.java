@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Relates what a session's connection shows to the store's timestamps: which entries it may hit, and how old its loads are. Confined to the session's thread. */
 public final class ReadView {
     private static final String SETTING = RegionSettings.PREFIX
-            + "isolation=ignore restores these hits, but gives up the level's guarantees for cached data (see docs/databases.md)";
+            + "isolation=ignore restores these hits, but gives up the level's guarantees for cached data, so that only a @Version prevents lost updates (see docs/databases.md)";
 
     private static final String REMEDY = ". This needs no action. " + SETTING;
 
