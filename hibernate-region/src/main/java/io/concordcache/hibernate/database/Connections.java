@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
 
 /** Runs JDBC work outside any session. */
 public final class Connections {
@@ -38,8 +39,19 @@ public final class Connections {
 
     /** Runs the work in a transaction of its own. */
     public static <T> T run(SessionFactoryImplementor factory, Work<T> work) throws SQLException {
+        return runBeside(null, factory, work);
+    }
+
+    /** As {@link #run}, but throws if the data source returns the connection that a session is using, as one for tests may. */
+    @SuppressWarnings("ReferenceEquality") // one handle
+    static <T> T runBeside(@Nullable Connection inUse, SessionFactoryImplementor factory, Work<T> work)
+            throws SQLException {
         JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
         Connection connection = access.obtainConnection();
+        if (connection == inUse) {
+            access.releaseConnection(connection);
+            throw new SQLException("the data source has returned a connection that a session may be using");
+        }
         try {
             T result = work.execute(connection);
             if (!connection.getAutoCommit()) {

@@ -230,7 +230,7 @@ public final class DatabaseProbe {
         try {
             var unused = usesSession
                     ? search.execute(ConnectionObserver.connectionOf(session))
-                    : inBackground(table, search).join();
+                    : inBackground(table, session, search).join();
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
         }
@@ -243,8 +243,8 @@ public final class DatabaseProbe {
     }
 
     /** Reads a known table again, to find a new index. Does not block. */
-    void reread(String table) {
-        var unused = inBackground(table, connection -> {
+    void reread(String table, SharedSessionContractImplementor session) {
+        var unused = inBackground(table, session, connection -> {
             DatabaseSchema known = Objects.requireNonNull(schema);
             update(known, read(connection, known, Set.of(table)));
             return true;
@@ -252,7 +252,9 @@ public final class DatabaseProbe {
     }
 
     /** Reads on a connection from the pool, unless a reading for the table is running. The result is false if that fails or is late. */
-    private CompletableFuture<Boolean> inBackground(String table, Connections.Work<Boolean> reading) {
+    private CompletableFuture<Boolean> inBackground(
+            String table, SharedSessionContractImplementor session, Connections.Work<Boolean> reading) {
+        Connection inUse = ConnectionObserver.connectionOf(session);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         CompletableFuture<Boolean> running = readings.putIfAbsent(table, result);
         if (running != null) {
@@ -260,7 +262,7 @@ public final class DatabaseProbe {
         }
         Runnable task = () -> {
             try {
-                result.complete(Connections.run(factory, reading));
+                result.complete(Connections.runBeside(inUse, factory, reading));
             } catch (SQLException | RuntimeException e) {
                 LOG.debug("Cannot read the metadata of the table {}", table, e);
             } finally {

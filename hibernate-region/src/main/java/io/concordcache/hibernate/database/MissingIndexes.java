@@ -63,7 +63,6 @@ public final class MissingIndexes {
                     MAX_SCANNED_ROWS,
                     createIndex(table, columns.stream().sorted().toList()));
         }
-        database.get().reread(table.name());
     }
 
     private static String createIndex(MappedTable table, List<String> columns) {

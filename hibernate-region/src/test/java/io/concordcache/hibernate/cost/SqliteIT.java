@@ -6,11 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.raft.log.LogLines;
 import jakarta.persistence.Entity;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteDataSource;
 
 /** SQLite's driver reports SERIALIZABLE, and the database detects a lost update only if it has seen the read. */
 @Tag("slow")
@@ -51,6 +57,38 @@ class SqliteIT extends FamilyFixture {
         overwriteAnotherCommit();
 
         assertThat(DatabaseServer.select(url, "select name from Child")).isEqualTo("b1");
+    }
+
+    @Test
+    void lookingForALateTableDoesNotCommitAConnectionThatAllShare() throws SQLException {
+        try (Connection shared = DriverManager.getConnection(url)) {
+            Connection unclosable = (Connection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("close") ? null : method.invoke(shared, arguments));
+            settings.put("hibernate.connection.datasource", new SQLiteDataSource() {
+                @Override
+                public Connection getConnection() {
+                    return unclosable;
+                }
+            });
+            settings.put("hibernate.hbm2ddl.auto", "none");
+            sql("create table Parent(id bigint primary key, name text)");
+            open(Cart.class, Line.class);
+            sql("create table Child(id bigint primary key, name text, parent_id bigint)");
+
+            try (Session session = factory.openSession()) {
+                session.beginTransaction();
+                session.persist(first(new Cart()));
+                session.persist(first(new Line()));
+                session.flush();
+                session.getTransaction().rollback();
+            }
+
+            assertThat(DatabaseServer.select(url, "select count(*) from Parent"))
+                    .isEqualTo("0");
+        }
     }
 
     private void overwriteAnotherCommit() {
