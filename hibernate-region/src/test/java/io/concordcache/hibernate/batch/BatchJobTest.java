@@ -53,7 +53,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transaction with over 50,000 keys locks roles instead. Most keys here have no rows, which saves their SQL; {@code BatchJobIT} has a real job. */
 @Tag("slow")
-@Tag("each-version")
 @WithoutReadTimeout
 class BatchJobTest {
     private static final int LIMIT = 50_000;
@@ -235,6 +234,7 @@ class BatchJobTest {
     }
 
     @Test
+    @Tag("each-version")
     void flushedEntitiesBecomeGarbageBeforeTheCommit() {
         open();
         job.inTransaction(session -> {
@@ -263,6 +263,7 @@ class BatchJobTest {
     }
 
     @Test
+    @Tag("each-version")
     void theApplicationsPostCommitListenersStillRun() {
         open();
         List<Object> inserted = new ArrayList<>();
@@ -324,6 +325,7 @@ class BatchJobTest {
     }
 
     @Test
+    @Tag("each-version")
     void aStatelessJobThatHoldsItsLockRenewsIt() {
         settings.put("hibernate.cache.concord.lock-timeout", "10s");
         open();
