@@ -18,9 +18,11 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +65,15 @@ class TracedCallsTest {
     /** Simulates a traced thread, and records how its requests ended. */
     private static final class Told implements Tracing {
         private final List<String> requests = new CopyOnWriteArrayList<>();
-        private final List<String> ends = new CopyOnWriteArrayList<>();
+        private final BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+
+        /** A span ends on the link's thread, possibly after the caller has received the answer. */
+        void assertEnded(String... expected) throws InterruptedException {
+            for (String end : expected) {
+                assertThat(ends.take()).isEqualTo(end);
+            }
+            assertThat(ends).isEmpty();
+        }
 
         @Override
         public Place here() {
@@ -194,7 +204,7 @@ class TracedCallsTest {
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly(CONTEXT);
         assertThat(told.requests).containsExactly("caches");
-        assertThat(told.ends).containsExactly("done");
+        told.assertEnded("done");
     }
 
     /** The envelope is dropped first, then the trace. Members of 0.1.0 give the second reason. */
@@ -213,7 +223,7 @@ class TracedCallsTest {
                         "not understood",
                         "null",
                         "null");
-        assertThat(told.ends).containsExactly("done", "done");
+        told.assertEnded("done", "done");
     }
 
     @Test
