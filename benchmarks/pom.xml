@@ -148,6 +148,12 @@
         </dependency>
         <dependency>
           <groupId>io.concordcache</groupId>
+          <artifactId>concord-raft-backend</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.concordcache</groupId>
           <artifactId>concord-hibernate-region</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

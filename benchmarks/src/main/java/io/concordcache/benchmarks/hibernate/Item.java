@@ -23,7 +23,7 @@ public class Item {
 
     String name = "";
     String description = "";
-    BigDecimal price = BigDecimal.ONE;
+    BigDecimal price = BigDecimal.valueOf(1999, 2);
     int stock;
 
     /** For Hibernate. */

@@ -19,6 +19,9 @@ import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.cache.spi.CacheImplementor;
+import org.hibernate.cache.spi.ExtendedStatisticsSupport;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 
 /** Session factories on one in-memory H2 database, with or without a second-level cache. */
 final class SessionFactoryFixture implements AutoCloseable {
@@ -61,7 +64,15 @@ final class SessionFactoryFixture implements AutoCloseable {
     private static CacheManager ehcacheOnHeap() {
         CacheManager manager = Caching.getCachingProvider("org.ehcache.jsr107.EhcacheCachingProvider")
                 .getCacheManager();
-        manager.createCache(Item.class.getName(), new MutableConfiguration<>().setStoreByValue(false));
+        String article = Article.class.getName();
+        List.of(
+                        Item.class.getName(),
+                        Author.class.getName(),
+                        Comment.class.getName(),
+                        article,
+                        article + ".comments",
+                        article + ".items")
+                .forEach(region -> manager.createCache(region, new MutableConfiguration<>().setStoreByValue(false)));
         return manager;
     }
 
@@ -88,6 +99,16 @@ final class SessionFactoryFixture implements AutoCloseable {
         return uris;
     }
 
+    /** Waits until a cache has stored what it has been offered. */
+    static void settle(SessionFactory factory) {
+        CacheImplementor cache = factory.unwrap(SessionFactoryImplementor.class).getCache();
+        for (String name : cache.getCacheRegionNames()) {
+            if (cache.getRegion(name) instanceof ExtendedStatisticsSupport region) {
+                var unused = region.getElementCountInMemory();
+            }
+        }
+    }
+
     static SessionFactory open(String url, Map<String, Object> settings, String schema) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put("hibernate.connection.url", url);
@@ -95,7 +116,7 @@ final class SessionFactoryFixture implements AutoCloseable {
         all.put("hibernate.jdbc.batch_size", 50);
         StandardServiceRegistryBuilder registry = new StandardServiceRegistryBuilder().applySettings(all);
         return new MetadataSources(registry.build())
-                .addAnnotatedClass(Item.class)
+                .addAnnotatedClasses(Item.class, Article.class, Comment.class, Author.class, LogRecord.class)
                 .buildMetadata()
                 .buildSessionFactory();
     }
@@ -105,10 +126,15 @@ final class SessionFactoryFixture implements AutoCloseable {
     }
 
     void fill() {
-        chosen.inTransaction(session -> {
+        fill(chosen);
+    }
+
+    static void fill(SessionFactory factory) {
+        factory.inTransaction(session -> {
             for (long id = 0; id < ITEMS; id++) {
                 session.persist(new Item(id));
             }
+            Operation.insertPages(session);
         });
     }
 

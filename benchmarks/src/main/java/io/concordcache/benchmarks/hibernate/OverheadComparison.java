@@ -1,0 +1,142 @@
+package io.concordcache.benchmarks.hibernate;
+
+import io.concordcache.benchmarks.FigureTable;
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.Rounds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import org.hibernate.SessionFactory;
+
+/**
+ * Times each {@link Operation} with a single node and with Ehcache. Within a JVM the two alternate in short slices, so that they share its compiled code and the
+ * machine's noise. A slice includes the wait for its background work.
+ */
+public final class OverheadComparison {
+    private static final String FORK = "--fork";
+    private static final int FORKS = 5;
+    private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(40);
+    private static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+    /** The nanoseconds for one run of an operation with each cache. */
+    private record Times(Operation operation, double concord, double ehcache, double ratio) {
+        static Times parse(String line) {
+            String[] cells = line.split(" ", -1);
+            return new Times(
+                    Operation.valueOf(cells[0]),
+                    Double.parseDouble(cells[1]),
+                    Double.parseDouble(cells[2]),
+                    Double.parseDouble(cells[3]));
+        }
+    }
+
+    private OverheadComparison() {}
+
+    /** Takes the directory for the results. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        if (arguments[0].equals(FORK)) {
+            measure();
+            return;
+        }
+        List<Times> forks = new ArrayList<>();
+        for (int fork = 1; fork <= FORKS; fork++) {
+            System.err.println("fork " + fork + " of " + FORKS);
+            forks.addAll(fork());
+        }
+        List<Figure> figures = new ArrayList<>();
+        for (Operation each : Operation.values()) {
+            figures.add(
+                    rounds(forks, each, Times::concord).figure(each.title, "Concord single node", Unit.NANOSECONDS));
+            figures.add(rounds(forks, each, Times::ehcache).figure(each.title, "Ehcache on heap", Unit.NANOSECONDS));
+            figures.add(rounds(forks, each, Times::ratio).figure(each.title, "ratio", Unit.TIMES));
+        }
+        FigureTable table = FigureTable.now("benchmarks/run --hibernate", figures);
+        Files.writeString(Files.createDirectories(Path.of(arguments[0])).resolve("hibernate.tsv"), table.toText());
+        System.out.println(table.toMarkdown());
+    }
+
+    private static Rounds rounds(List<Times> all, Operation operation, ToDoubleFunction<Times> value) {
+        return new Rounds(all.stream()
+                .filter(each -> each.operation == operation)
+                .map(value::applyAsDouble)
+                .toList());
+    }
+
+    private static List<Times> fork() throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xms1g",
+                        "-Xmx1g",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OverheadComparison.class.getName(),
+                        FORK)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("a fork has failed: " + output);
+        }
+        return output.lines().map(Times::parse).toList();
+    }
+
+    private static void measure() throws IOException {
+        try (SessionFactoryFixture concord = new SessionFactoryFixture(CacheKind.ALONE);
+                SessionFactoryFixture ehcache = new SessionFactoryFixture(CacheKind.EHCACHE)) {
+            concord.fill();
+            ehcache.fill();
+            var unused = alternate(concord.factory(), ehcache.factory(), WARM_UP_NANOS);
+            List<Times> slices = alternate(concord.factory(), ehcache.factory(), MEASURED_NANOS);
+            for (Operation each : Operation.values()) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "%s %.0f %.0f %.3f%n",
+                        each,
+                        rounds(slices, each, Times::concord).median(),
+                        rounds(slices, each, Times::ehcache).median(),
+                        rounds(slices, each, Times::ratio).median());
+            }
+        }
+    }
+
+    private static List<Times> alternate(SessionFactory concord, SessionFactory ehcache, long nanos) {
+        List<Times> slices = new ArrayList<>();
+        for (long began = System.nanoTime(); System.nanoTime() - began < nanos; ) {
+            for (Operation each : Operation.values()) {
+                double own = slice(each, concord);
+                double other = slice(each, ehcache);
+                slices.add(new Times(each, own, other, own / other));
+            }
+        }
+        return slices;
+    }
+
+    private static double slice(Operation operation, SessionFactory factory) {
+        long nanos = 0;
+        long runs = 0;
+        while (nanos < SLICE_NANOS) {
+            if (runs == 0 || operation.fillsCache()) {
+                operation.prepare(factory);
+                SessionFactoryFixture.settle(factory);
+            }
+            long began = System.nanoTime();
+            for (int run = 0; run < Operation.RUNS; run++) {
+                operation.run(factory, run);
+            }
+            if (operation.fillsCache()) {
+                SessionFactoryFixture.settle(factory);
+            }
+            nanos += System.nanoTime() - began;
+            runs += Operation.RUNS;
+        }
+        return (double) nanos / runs;
+    }
+}
