@@ -7,7 +7,6 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
-import io.concordcache.hibernate.event.PersistListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
@@ -69,7 +68,6 @@ public final class ConcordIntegrator implements Integrator {
         events.appendListeners(EventType.LOAD, repairs);
         events.prependListeners(EventType.POST_LOAD, repairs);
         events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
-        events.prependListeners(EventType.PERSIST, new PersistListener());
         events.appendListeners(EventType.PRE_UPDATE, new SkippedColumnListener());
         RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
         events.prependListeners(EventType.POST_LOAD, snapshots);

@@ -9,11 +9,13 @@ import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.CollectionListenerAdapter;
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.ConnectionUser;
+import io.concordcache.hibernate.compat.FailureObserver;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.PersistObserver;
 import io.concordcache.hibernate.compat.PostLoadListenerAdapter;
-import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.compat.SpringIsolation;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
@@ -45,8 +47,10 @@ import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RoleUse;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -81,6 +85,7 @@ final class SessionFactoryCache implements RegionContext {
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
     private volatile @Nullable LazyMapping mapping;
+    private volatile @Nullable ConnectionObserver connections;
     private volatile @Nullable ChangePoller changePoller;
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
@@ -181,6 +186,11 @@ final class SessionFactoryCache implements RegionContext {
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));
         sessionFactory().getMappingMetamodel().forEachEntityDescriptor(CacheEntryGuard::install);
         FlushPlanDecorators.install(sessionFactory(), invalidator);
+        PersistObserver.install(
+                sessionFactory(),
+                (session, instance) -> TransactionSync.of(session).reads().setPersisted(instance));
+        connections = new ConnectionObserver(
+                sessionFactory().getServiceRegistry(), traits.spring(), SessionFactoryCache::onConnectionUse);
         ConnectionObserver.install(sessionFactory(), this::observe);
         database().start();
 
@@ -217,6 +227,7 @@ final class SessionFactoryCache implements RegionContext {
         for (Role role : mapping().cachedRoles()) {
             if (CacheMapping.access(sessionFactory(), role) instanceof DomainAccess access) {
                 access.counters().setMapping(keys.prefix(role), clears.likelyReason(role));
+                var unused = access.references(); // computes them
             }
         }
     }
@@ -303,18 +314,19 @@ final class SessionFactoryCache implements RegionContext {
             observe(session); // it is being deserialized
         }
         TransactionSync transaction = new TransactionSync(session, store(), jtaTransactions, traits);
-        SessionInternals.observeFailures(
-                session, new StaleEntryEvictor(session)::onFailure, transaction::onCommitFailure);
+        FailureObserver.observe(session, new StaleEntryEvictor(session)::onFailure, transaction::onCommitFailure);
         return transaction;
     }
 
+    private static void onConnectionUse(SharedSessionContractImplementor owner, Connection jdbc, ConnectionUser user) {
+        TransactionSync.of(owner).connection().onUse(jdbc, user);
+        if (user == ConnectionUser.APPLICATION || user == ConnectionUser.SPRING_JDBC) {
+            FreshnessGate.onExposure(owner);
+        }
+    }
+
     private void observe(SharedSessionContractImplementor session) {
-        ConnectionObserver.observe(session, (owner, jdbc, user) -> {
-            TransactionSync.of(owner).connection().onUse(jdbc, user);
-            if (user == ConnectionObserver.User.APPLICATION || user == ConnectionObserver.User.SPRING_JDBC) {
-                FreshnessGate.onExposure(owner);
-            }
-        });
+        Objects.requireNonNull(connections).observe(session);
         ChangePoller poller = changePoller;
         if (poller != null) {
             poller.observe(session);

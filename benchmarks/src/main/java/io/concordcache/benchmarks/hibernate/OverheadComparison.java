@@ -5,6 +5,8 @@ import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.Rounds;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +23,10 @@ import org.hibernate.SessionFactory;
  */
 public final class OverheadComparison {
     private static final String FORK = "--fork";
-    private static final int FORKS = 5;
-    private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(40);
-    private static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final int FORKS = 3;
+    private static final int MAX_PHASES = 15;
+    private static final long PHASE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long QUIET_COMPILER_MILLIS = 1_500;
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     /** The nanoseconds for one run of an operation with each cache. */
@@ -93,8 +96,7 @@ public final class OverheadComparison {
                 SessionFactoryFixture ehcache = new SessionFactoryFixture(CacheKind.EHCACHE)) {
             concord.fill();
             ehcache.fill();
-            var unused = alternate(concord.factory(), ehcache.factory(), WARM_UP_NANOS);
-            List<Times> slices = alternate(concord.factory(), ehcache.factory(), MEASURED_NANOS);
+            List<Times> slices = firstQuietPhase(concord.factory(), ehcache.factory());
             for (Operation each : Operation.values()) {
                 System.out.printf(
                         Locale.ROOT,
@@ -107,9 +109,23 @@ public final class OverheadComparison {
         }
     }
 
-    private static List<Times> alternate(SessionFactory concord, SessionFactory ehcache, long nanos) {
+    /** All phases in which the JIT compiler is still busy are the warm-up. On two cores, that takes minutes. */
+    private static List<Times> firstQuietPhase(SessionFactory concord, SessionFactory ehcache) {
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        for (int phase = 1; ; phase++) {
+            long before = compiler.getTotalCompilationTime();
+            List<Times> slices = alternate(concord, ehcache);
+            long millis = compiler.getTotalCompilationTime() - before;
+            if (millis <= QUIET_COMPILER_MILLIS || phase == MAX_PHASES) {
+                System.err.println("measured phase " + phase + ", with " + millis + " ms of compilation");
+                return slices;
+            }
+        }
+    }
+
+    private static List<Times> alternate(SessionFactory concord, SessionFactory ehcache) {
         List<Times> slices = new ArrayList<>();
-        for (long began = System.nanoTime(); System.nanoTime() - began < nanos; ) {
+        for (long began = System.nanoTime(); System.nanoTime() - began < PHASE_NANOS; ) {
             for (Operation each : Operation.values()) {
                 double own = slice(each, concord);
                 double other = slice(each, ehcache);

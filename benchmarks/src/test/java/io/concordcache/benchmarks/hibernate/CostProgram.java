@@ -8,6 +8,7 @@ import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -80,6 +81,10 @@ public final class CostProgram implements CostMeter.Program {
                 operation.run(factory, run % Operation.RUNS);
             });
         }
+        meter.measure(
+                setup,
+                "UNCACHED_FIND_MULTIPLE",
+                run -> factory.inSession(session -> session.findMultiple(LogRecord.class, List.of(1L, 2L))));
         Map<String, ObjLongConsumer<Session>> writes = new LinkedHashMap<>();
         writes.put("MERGE_OF_NEW", (session, id) -> session.merge(new Author(id)));
         writes.put("MERGE_OF_DETACHED", (session, id) -> session.merge(new Author(id)).name = "merged");
@@ -109,7 +114,7 @@ public final class CostProgram implements CostMeter.Program {
 
     private static void measureCanaries(CostMeter meter, SessionFactory factory) {
         Map<String, Supplier<Object>> additions = new LinkedHashMap<>();
-        additions.put("WALK", Callers::isRefresh);
+        additions.put("WALK", Callers::isTransienceCheck);
         additions.put("EXCEPTION", IllegalStateException::new);
         additions.put("SERIALIZATION", () -> SerializationHelper.serialize("text"));
         additions.forEach(

@@ -75,6 +75,11 @@ public abstract class DecodedValue<V> {
         return (int) crc.getValue();
     }
 
+    /** Compares with {@link EntryReader#revision}. Only a hint, because it checks neither lease nor expiry. */
+    public final boolean hasRevision(long current) {
+        return revision != EntryReader.NO_REVISION && revision == current;
+    }
+
     /** Returns whether the store still holds the entry. Blocks like a read at this level. */
     public final boolean isCurrent(EntryReader reader, Bytes key, ReadLevel level) {
         return revision != EntryReader.NO_REVISION && reader.isAt(key, revision, expiresAtMillis, level);

@@ -3,8 +3,8 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.CollectionOwners;
 import io.concordcache.hibernate.transaction.LoadOrigin;
-import io.concordcache.hibernate.transaction.SessionRows;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
@@ -106,11 +106,11 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
         if (context().mapping().isJoinColumnList(role().name())) {
             TransactionSync transaction = TransactionSync.of(session);
             transaction
-                    .locks()
-                    .rows()
+                    .reads()
+                    .owners()
                     .recordCollection(
                             role().name(),
-                            new SessionRows.Owner(key.parts(), transaction.getCachingTimestamp()),
+                            new CollectionOwners.Owner(key.parts(), transaction.getCachingTimestamp()),
                             elements(key, value));
         }
     }

@@ -10,7 +10,7 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.CachedRole;
 import io.concordcache.hibernate.read.DomainReader;
-import io.concordcache.hibernate.read.References;
+import io.concordcache.hibernate.read.ReferenceLayout;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
@@ -55,7 +55,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     private final @Nullable HitSampler sampler;
 
     /** Null until the mapping is known. */
-    private volatile @Nullable Boolean hasReferences;
+    private volatile @Nullable ReferenceLayout references;
 
     /** Null until the mapping is known. */
     private volatile @Nullable Boolean isImmutable;
@@ -105,11 +105,11 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     @Override
-    public final boolean hasReferences() {
-        Boolean known = hasReferences;
+    public final ReferenceLayout references() {
+        ReferenceLayout known = references;
         if (known == null) {
-            known = References.existIn(role, context().sessionFactory().getMappingMetamodel());
-            hasReferences = known;
+            known = new ReferenceLayout(role, context().sessionFactory().getMappingMetamodel());
+            references = known;
         }
         return known;
     }
@@ -135,7 +135,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                     ? MissReason.BYPASSED_SESSION
                     : MissReason.BYPASSED_FILTER;
         }
-        if (transaction.locks().isPending(handle(), key)) {
+        if (transaction.pending().cover(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;
         }
         if (!isImmutable() && !transaction.view().allowsHits()) {
@@ -154,7 +154,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 key,
                 tag.get(),
                 isLocal,
-                version -> version < transaction.locks().pendingSince(handle())
+                version -> version < transaction.pending().since(handle())
                         && transaction.view().shows(version));
     }
 
@@ -225,13 +225,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return null;
         }
         if (!allowsHit(session, (RegionKey) key)) {
-            counters.miss(Callers.isPersist() ? MissReason.ABSENT : MissReason.BYPASSED_UNSAFE_HIT);
+            counters.miss(MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);
         if (value != null) {
             onRead(session, (RegionKey) key, value);
-            if (replacesSelect(session)) {
+            if (!TransactionSync.of(session).view().hasReadPlainly() && replacesSelect(session, (RegionKey) key)) {
                 TransactionSync.of(session).view().onPlainRead();
             }
         }
@@ -239,14 +239,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     /** Hibernate also looks into the cache where it would run no SQL: for a reference, to check an id, and while it reads a query's rows. */
-    private boolean replacesSelect(SharedSessionContractImplementor session) {
+    private boolean replacesSelect(SharedSessionContractImplementor session, RegionKey key) {
         TransactionSync transaction = TransactionSync.of(session);
         SessionReads reads = transaction.reads();
         if (role.kind() != Role.Kind.ENTITY || reads.query() != null) {
             return role.kind() == Role.Kind.COLLECTION;
         }
         if (!(session instanceof EventSource)) {
-            return transaction.view().awaitsSnapshot() && !Callers.isTransienceCheck();
+            return transaction.view().awaitsSnapshot() && !DomainReader.isTransienceCheck(session, key);
         }
         LoadEventListener.LoadType load = reads.loadType();
         return load == null ? reads.multiLoad() != null : !load.isAllowProxyCreation();
@@ -442,7 +442,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     @Override
     public final void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {
         SessionLocks locks = TransactionSync.of(session).locks();
-        if (locks.isDeferred() && Callers.isLockUpgrade()) {
+        if (locks.isDeferred() && SessionInternals.isBeforeCompletion(session) && Callers.isLockUpgrade()) {
             evictOnRollback(session, key);
         }
         locks.release(handle(), bytes(key));
@@ -456,7 +456,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     @Override
     public final void remove(SharedSessionContractImplementor session, Object key) {
         lock(session, key); // usually already locked
-        if (Callers.isRefresh()) {
+        if (!session.getPersistenceContextInternal().isFlushing()) { // a refresh
             evictOnRollback(session, key);
         }
     }

@@ -140,7 +140,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     private int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
         Bytes bytes = key.bytes();
         if (compare(rowVersion, key, region().reader().peek(bytes, tag())) == 0
-                || TransactionSync.of(session).locks().isPending(handle(), bytes)) {
+                || TransactionSync.of(session).pending().cover(handle(), bytes)) {
             return 0;
         }
         // A peek may be stale, but is all that is known if the read times out.
@@ -286,7 +286,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
         EntityPersister wanted = persister(key);
         if (TransactionSync.of(session).reads().takePersisted(wanted, ((RegionKey) key).id())) {
-            counters().miss(MissReason.ABSENT); // as EntityHitCheck would find from the stack
+            counters().miss(MissReason.ABSENT); // Hibernate would take a hit as proof that the instance is not new
             return null;
         }
         Object value = super.get(session, key);

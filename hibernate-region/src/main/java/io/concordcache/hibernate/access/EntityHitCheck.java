@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.PersistObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -54,7 +54,7 @@ final class EntityHitCheck {
         // Hibernate takes a hit as proof that an instance with this id is not new.
         if (load == null
                 && reads.query() == null
-                && (SessionInternals.isRemoved(session, key) || Callers.isPersist())) {
+                && (SessionInternals.isRemoved(session, key) || PersistObserver.isUnannounced(session.getFactory()))) {
             return false;
         }
         return holder == null

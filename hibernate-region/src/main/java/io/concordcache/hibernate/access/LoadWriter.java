@@ -5,7 +5,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionWriter;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.PendingWrites;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Outcome;
@@ -25,9 +25,9 @@ record LoadWriter(
         boolean isMinimal) {
     /** Returns false if a load may show the transaction's own changes. The store rejects it if the key is locked later. */
     static boolean isUnchanged(SharedSessionContractImplementor session, RoleHandle role, Bytes key) {
-        SessionLocks locks = TransactionSync.of(session).locks();
-        return !locks.hasPending()
-                || (session.isTransactionInProgress() && !locks.isPending(role, key) && !locks.hasInserted(role));
+        PendingWrites pending = TransactionSync.of(session).pending();
+        return !pending.exist()
+                || (session.isTransactionInProgress() && !pending.cover(role, key) && !pending.haveInserts(role));
     }
 
     /** See {@link RegionWriter#offerLoad}. */
@@ -40,7 +40,7 @@ record LoadWriter(
 
     /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored now. */
     boolean replace(@Nullable Object value, long rowVersion) {
-        Bytes state = value == null || transaction().locks().hasPending() ? null : encode(value);
+        Bytes state = value == null || transaction().pending().exist() ? null : encode(value);
         if (state == null
                 || transaction().mayReadOwnChanges()
                 || region.context().freshness().watches(role)) {

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.IdSpellings;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.database.RoleTraits;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.DependencyGraph;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
 
 /** Locks and evicts the entries of one role, under all keys that a row may have: for other tenants, and in other spellings. Thread-safe. */
 public final class RoleInvalidator {
@@ -30,6 +32,10 @@ public final class RoleInvalidator {
     private final boolean hasTenants;
     private final boolean hasMarkers;
     private final boolean isDeclaredAmbiguous;
+    private volatile @Nullable KnownEquality equality;
+
+    /** Valid until the schema is read again. */
+    private record KnownEquality(RoleTraits traits, KeyEquality value) {}
 
     RoleInvalidator(BaseRegion region, Role role) {
         this.context = region.context();
@@ -152,7 +158,13 @@ public final class RoleInvalidator {
     }
 
     private KeyEquality equality() {
-        return context.database().roles().keyEquality(role);
+        RoleTraits traits = context.database().roles();
+        KnownEquality known = equality;
+        if (known == null || !known.traits.equals(traits)) {
+            known = new KnownEquality(traits, traits.keyEquality(role));
+            equality = known;
+        }
+        return known.value;
     }
 
     private boolean isShared(SharedSessionContractImplementor session) {

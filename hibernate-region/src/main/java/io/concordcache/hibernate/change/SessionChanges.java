@@ -165,7 +165,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
 
     /** @param withoutWrites the result if the connection has no transaction that could commit a change */
     private <T> T ask(Connections.Work<T> question, T withoutWrites) {
-        boolean isConnected = connection().isPhysicallyConnected();
+        boolean isConnected = ConnectionObserver.isConnected(session);
         if (!connection().isOpen() || !(isConnected || SessionInternals.usesJta(session))) {
             return withoutWrites;
         }
@@ -199,7 +199,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
 
     @Override
     public void beforeCompletion() {
-        boolean isConnected = connection().isPhysicallyConnected();
+        boolean isConnected = ConnectionObserver.isConnected(session);
         if (isHeld()) {
             isOutdated = true;
         }
@@ -209,7 +209,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
         }
         fetchedRows = 0;
         committing = readers.isEmpty() ? Set.of() : effect().changed;
-        if (!isConnected && connection().isPhysicallyConnected()) {
+        if (!isConnected && ConnectionObserver.isConnected(session)) {
             connection().beforeTransactionCompletion(); // releases it again
         }
     }
@@ -224,7 +224,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
         fetchedRows = 0;
         isOutdated = false;
         lastSpringUse = List.of();
-        isKept &= connection().isPhysicallyConnected();
-        isLent &= connection().isPhysicallyConnected() && !shared.spring.isBound();
+        isKept &= ConnectionObserver.isConnected(session);
+        isLent &= ConnectionObserver.isConnected(session) && !shared.spring.isBound();
     }
 }

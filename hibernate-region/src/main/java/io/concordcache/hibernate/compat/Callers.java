@@ -2,8 +2,9 @@ package io.concordcache.hibernate.compat;
 
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.hibernate.sql.exec.internal.JdbcSelectExecutorStandardImpl;
 
-/** Tells from the stack why Hibernate calls the cache, which its SPI does not. This is slow, but far cheaper than a round trip. */
+/** Tells from the stack why Hibernate calls the cache, which its SPI does not. This is too slow for ordinary reads and writes, so a caller first asks the session. */
 public final class Callers {
     private static final int DEPTH = 8;
 
@@ -34,7 +35,7 @@ public final class Callers {
     }
 
     /** Returns whether that check is for the argument of {@code persist}. */
-    public static boolean isPersist() {
+    static boolean isPersist() {
         return isCalledFrom(Coupling.PERSIST::hasName);
     }
 
@@ -53,12 +54,8 @@ public final class Callers {
         return isCalledFrom(Coupling.UPGRADE_LOCK::hasName);
     }
 
-    public static boolean isRefresh() {
-        return isCalledFrom(Coupling.REFRESH::hasName);
-    }
-
     /** Returns whether Hibernate flushes because the transaction commits. */
-    public static boolean isCommit() {
+    static boolean isCommit() {
         return isInCall(frame -> Coupling.BEFORE_COMPLETION.hasName(frame.getMethodName()));
     }
 
@@ -99,5 +96,34 @@ public final class Callers {
 
     private static Stream<StackWalker.StackFrame> inHibernate(Stream<StackWalker.StackFrame> frames) {
         return frames.dropWhile(frame -> !frame.getClassName().startsWith("org.hibernate."));
+    }
+
+    /** Returns who has called this package for a session's connection. */
+    static ConnectionUser connectionUser() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.dropWhile(
+                                frame -> frame.getClassName().startsWith(Callers.class.getPackageName()))
+                        .findFirst()
+                        .map(Callers::userAt)
+                        .orElse(ConnectionUser.APPLICATION));
+    }
+
+    private static ConnectionUser userAt(StackWalker.StackFrame caller) {
+        String type = caller.getClassName();
+        if (SpringCoupling.isOrmClass(type)) {
+            String method = caller.getMethodName();
+            if (SpringCoupling.JPA_BEGIN.hasName(method) || SpringCoupling.NATIVE_BEGIN.hasName(method)) {
+                return ConnectionUser.SPRING_BEGIN;
+            }
+            return SpringCoupling.JPA_RESET.hasName(method) || SpringCoupling.NATIVE_RESET.hasName(method)
+                    ? ConnectionUser.NO_STATEMENT
+                    : ConnectionUser.SPRING_JDBC;
+        }
+        if (type.equals(JdbcSelectExecutorStandardImpl.class.getName())) {
+            return ConnectionUser.NO_STATEMENT;
+        }
+        boolean runsWork = type.equals(
+                Coupling.LOGICAL_CONNECTION.member().getDeclaringClass().getName());
+        return type.startsWith("org.hibernate.") && !runsWork ? ConnectionUser.HIBERNATE : ConnectionUser.APPLICATION;
     }
 }

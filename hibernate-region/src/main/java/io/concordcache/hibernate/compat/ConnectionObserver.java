@@ -2,35 +2,26 @@ package io.concordcache.hibernate.compat;
 
 import java.sql.Connection;
 import java.util.function.Consumer;
-import org.hibernate.SessionEventListener;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.internal.LogicalConnectionProvidedImpl;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
-import org.hibernate.sql.exec.internal.JdbcSelectExecutorStandardImpl;
+import org.hibernate.service.ServiceRegistry;
 
 /** Reports who takes a session's JDBC connection. The connection itself is not wrapped, because applications cast it to their driver's class. */
 public final class ConnectionObserver {
-    private ConnectionObserver() {}
-
-    /** Who has asked for the connection. */
-    public enum User {
-        /** To run a statement, or to create a value for one. */
-        HIBERNATE,
-        /** Spring, to set a transaction's isolation level or read-only flag. */
-        SPRING_BEGIN,
-        /** Spring, to reset them, or Hibernate before it looks into the query cache. */
-        NO_STATEMENT,
-        /** {@code JdbcTemplate} or a nested transaction, which may keep the connection. */
-        SPRING_JDBC,
-        /** Any other code, usually by {@code doWork}. It may keep the connection. */
-        APPLICATION
-    }
-
     /** Is called on the session's thread, before the user gets the connection. */
     public interface Listener {
-        void onUse(SharedSessionContractImplementor owner, Connection connection, User user);
+        void onUse(SharedSessionContractImplementor owner, Connection connection, ConnectionUser user);
+    }
+
+    private final ConnectionUserFinder.Environment environment;
+    private final Listener listener;
+
+    public ConnectionObserver(ServiceRegistry services, SpringIsolation spring, Listener listener) {
+        this.environment = new ConnectionUserFinder.Environment(new SpringConnections(services), spring);
+        this.listener = listener;
     }
 
     /** Calls {@code onOpen} from the constructor of each session that has a connection of its own. */
@@ -47,19 +38,43 @@ public final class ConnectionObserver {
     }
 
     /** Does nothing if the session's connection is already observed. */
-    public static void observe(SharedSessionContractImplementor session, Listener listener) {
+    public void observe(SharedSessionContractImplementor session) {
         JdbcCoordinator jdbc = session.getJdbcCoordinator();
-        if (Proxies.isProxy(jdbc.getLogicalConnection())) {
-            return;
+        LogicalConnectionImplementor target = jdbc.getLogicalConnection();
+        if (!(target instanceof ObservedConnection)) {
+            ConnectionUserFinder users = new ConnectionUserFinder(session, environment);
+            session.getEventListenerManager().addListener(users);
+            Members.set(
+                    Coupling.LOGICAL_CONNECTION.member(),
+                    jdbc,
+                    new ObservedConnection(
+                            target, users, (connection, user) -> listener.onUse(session, connection, user)));
         }
-        UserFinder users = new UserFinder(session);
-        Proxies.decorate(Coupling.LOGICAL_CONNECTION.member(), jdbc, (method, arguments, invocation) -> {
-            Object result = invocation.proceed();
-            if (Coupling.PHYSICAL_CONNECTION.hasName(method) && result instanceof Connection connection) {
-                listener.onUse(session, connection, users.find());
-            }
-            return result;
-        });
+    }
+
+    /** Announces an operation that may not need the connection, or the end of a select. */
+    public static void onOperation(SharedSessionContractImplementor session) {
+        if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.onOperation();
+        }
+    }
+
+    static void beforeSelect(SharedSessionContractImplementor session) {
+        if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.users.beforeSelect();
+        }
+    }
+
+    public static void onTransactionBegin(SharedSessionContractImplementor session) {
+        JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
+        if (jdbc != null && jdbc.getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.onTransactionBegin();
+        }
+    }
+
+    /** Returns whether the session holds a connection, without announcing a use of it. */
+    public static boolean isConnected(SharedSessionContractImplementor session) {
+        return logicalConnection(session).isPhysicallyConnected();
     }
 
     /** Returns the session's connection, and acquires it if necessary, without reporting that. */
@@ -73,69 +88,7 @@ public final class ConnectionObserver {
     }
 
     private static LogicalConnectionImplementor logicalConnection(SharedSessionContractImplementor session) {
-        return (LogicalConnectionImplementor)
-                Proxies.targetOf(session.getJdbcCoordinator().getLogicalConnection());
-    }
-
-    /** Spares the stack walk for each statement after the session's first, because Hibernate announces them. */
-    private static final class UserFinder implements SessionEventListener {
-        private static final long serialVersionUID = 1;
-
-        private final transient SharedSessionContractImplementor session;
-        private boolean isListening;
-        private boolean isPreparing;
-
-        UserFinder(SharedSessionContractImplementor session) {
-            this.session = session;
-        }
-
-        User find() {
-            User user = isPreparing ? User.HIBERNATE : user();
-            isPreparing = false;
-            if (user == User.HIBERNATE && !isListening) {
-                isListening = true;
-                session.getEventListenerManager().addListener(this);
-            }
-            return user;
-        }
-
-        @Override
-        public void jdbcPrepareStatementStart() {
-            isPreparing = true;
-        }
-
-        @Override
-        public void jdbcPrepareStatementEnd() {
-            isPreparing = false;
-        }
-    }
-
-    private static User user() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.dropWhile(
-                                frame -> frame.getClassName().startsWith(ConnectionObserver.class.getPackageName()))
-                        .skip(1) // the proxy
-                        .findFirst()
-                        .map(ConnectionObserver::userAt)
-                        .orElse(User.APPLICATION));
-    }
-
-    private static User userAt(StackWalker.StackFrame caller) {
-        String type = caller.getClassName();
-        if (SpringCoupling.isOrmClass(type)) {
-            String method = caller.getMethodName();
-            if (SpringCoupling.JPA_BEGIN.hasName(method) || SpringCoupling.NATIVE_BEGIN.hasName(method)) {
-                return User.SPRING_BEGIN;
-            }
-            return SpringCoupling.JPA_RESET.hasName(method) || SpringCoupling.NATIVE_RESET.hasName(method)
-                    ? User.NO_STATEMENT
-                    : User.SPRING_JDBC;
-        }
-        if (type.equals(JdbcSelectExecutorStandardImpl.class.getName())) {
-            return User.NO_STATEMENT;
-        }
-        boolean runsWork = type.equals(
-                Coupling.LOGICAL_CONNECTION.member().getDeclaringClass().getName());
-        return type.startsWith("org.hibernate.") && !runsWork ? User.HIBERNATE : User.APPLICATION;
+        LogicalConnectionImplementor connection = session.getJdbcCoordinator().getLogicalConnection();
+        return connection instanceof ObservedConnection observed ? observed.target : connection;
     }
 }

@@ -22,8 +22,6 @@ enum Coupling {
     EVENT_SESSION(Need.ALWAYS, "event.spi.AbstractEvent#getSession/0"),
     FETCHES(Need.ALWAYS, "sql.results.graph.FetchParent#getFetches/0"),
 
-    SELECT_EXECUTOR(Need.ALWAYS, "engine.jdbc.spi.JdbcServices#getJdbcSelectExecutor/0"),
-    BULK_EXECUTOR(Need.ALWAYS, "engine.jdbc.spi.JdbcServices#getJdbcMutationExecutor/0"),
     MAPPING_PRODUCER(
             Need.ALWAYS,
             "sql.exec.spi.JdbcSelect#getJdbcValuesMappingProducer/0",
@@ -51,11 +49,9 @@ enum Coupling {
     BUILD_COORDINATOR(
             Need.ALWAYS, "resource.transaction.spi.TransactionCoordinatorBuilder#buildTransactionCoordinator/2"),
     LOGICAL_CONNECTION(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#logicalConnection"),
-    PHYSICAL_CONNECTION(Need.ALWAYS, "resource.jdbc.spi.LogicalConnectionImplementor#getPhysicalConnection/0"),
+    MARK_ROLLBACK_ONLY(Need.FROM_7_4, "resource.jdbc.spi.LogicalConnectionImplementor#markRollbackOnly/0"),
     STATEMENT_INSPECTOR(Need.ALWAYS, "internal.JdbcSessionContextImpl#statementInspector"),
-    COMMIT_FAILURE(Need.ALWAYS, "engine.spi.ExceptionConverter#convertCommitException/1"),
     EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
-    REFRESH(Need.ALWAYS, "event.spi.RefreshEventListener#onRefresh/1"),
     UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),
     JDBC_COORDINATOR(Need.ALWAYS, "internal.AbstractSharedSessionContract#jdbcCoordinator"),
     COORDINATE_WORK(Need.ALWAYS, "engine.jdbc.spi.JdbcCoordinator#coordinateWork/1"),

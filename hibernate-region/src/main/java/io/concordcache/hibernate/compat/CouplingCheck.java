@@ -2,9 +2,11 @@ package io.concordcache.hibernate.compat;
 
 import io.concordcache.raft.log.Log;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ public final class CouplingCheck {
             found.addAll(Coupling.missing(Coupling.Need.FROM_8));
         }
         found.addAll(LinkageCheck.missing());
+        Stream.of(DecoratedJdbcServices.class, ObservedConnection.class, FailureObserver.class)
+                .flatMap(decorator -> Stream.of(decorator.getMethods()))
+                .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                .forEach(method ->
+                        found.add("a default for " + method.getDeclaringClass().getName() + "#" + method.getName()));
         return found;
     }
 

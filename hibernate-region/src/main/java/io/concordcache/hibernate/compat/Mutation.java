@@ -35,6 +35,11 @@ public record Mutation(
             return null;
         }
 
+        /** Returns false if one may be an upsert. */
+        default boolean arePlainUpdates() {
+            return false;
+        }
+
         /** Sends the batched statements of other kinds, as Hibernate is about to. Returns false if some will still precede this mutation. */
         default boolean executeEarlier() {
             return false;

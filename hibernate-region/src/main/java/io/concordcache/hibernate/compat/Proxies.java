@@ -55,7 +55,7 @@ final class Proxies {
     }
 
     static boolean isProxy(Object service) {
-        return Proxy.isProxyClass(service.getClass()) && Proxy.getInvocationHandler(service) instanceof Handler;
+        return service instanceof Proxy && Proxy.getInvocationHandler(service) instanceof Handler;
     }
 
     /** Replaces the value of a field by a proxy, unless it is null. */
@@ -68,10 +68,5 @@ final class Proxies {
 
     static @Nullable Advice adviceOf(Object service) {
         return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).advice : null;
-    }
-
-    /** Returns the decorated object, or the argument if it is no proxy. */
-    static Object targetOf(Object service) {
-        return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).target : service;
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
@@ -22,6 +23,7 @@ import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.model.MutationOperationGroup;
+import org.hibernate.sql.model.jdbc.JdbcUpdateMutation;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducerProvider;
 import org.hibernate.tool.schema.spi.SchemaManagementTool;
@@ -75,7 +77,9 @@ public final class ServiceDecorators {
     }
 
     public static boolean isDecorated(Object service) {
-        return Proxies.isProxy(service) || service instanceof SchemaToolDecorator.StandardTool;
+        return Proxies.isProxy(service)
+                || service instanceof DecoratedJdbcServices
+                || service instanceof SchemaToolDecorator.StandardTool;
     }
 
     private static <S extends Service> void replace(
@@ -91,11 +95,21 @@ public final class ServiceDecorators {
     }
 
     private record BoundStatements(
-            MutationExecutor executor, BatchKeyAccess batch, SharedSessionContractImplementor session)
+            MutationExecutor executor,
+            MutationOperationGroup operations,
+            BatchKeyAccess batch,
+            SharedSessionContractImplementor session)
             implements Mutation.Statements {
         @Override
         public BoundValues values(String table) {
             return BoundValues.of(executor.getJdbcValueBindings().getBindingGroup(table));
+        }
+
+        @Override
+        public boolean arePlainUpdates() {
+            return IntStream.range(0, operations.getNumberOfOperations())
+                    .mapToObj(i -> Coupling.MUTATION_OPERATION.getOrNull(operations, i))
+                    .allMatch(each -> each != null && each.getClass() == JdbcUpdateMutation.class);
         }
 
         @Override
@@ -131,7 +145,10 @@ public final class ServiceDecorators {
                                                     operations,
                                                     arguments[0],
                                                     new BoundStatements(
-                                                            executor, (BatchKeyAccess) context[0], session))))
+                                                            executor,
+                                                            operations,
+                                                            (BatchKeyAccess) context[0],
+                                                            session))))
                             : invocation.proceed());
         });
     }
@@ -159,12 +176,7 @@ public final class ServiceDecorators {
                         method,
                         arguments,
                         ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
-        return Proxies.of(JdbcServices.class, services, (method, arguments, invocation) -> {
-            if (Coupling.SELECT_EXECUTOR.hasName(method)) {
-                return selects;
-            }
-            return Coupling.BULK_EXECUTOR.hasName(method) ? mutations : invocation.proceed();
-        });
+        return new DecoratedJdbcServices(services, selects, mutations);
     }
 
     private void onMutableColumn(ExecutionContext execution, Object value) {
@@ -184,8 +196,11 @@ public final class ServiceDecorators {
                     if (listener == null) {
                         break;
                     }
-                    Object result = execute(
-                            invocation, listener, context.getSession(), listener.beforeStatement(context, statement));
+                    Runnable after = listener.beforeStatement(context, statement);
+                    if (invocation.method().getDeclaringClass() == JdbcSelectExecutor.class) {
+                        ConnectionObserver.beforeSelect(context.getSession());
+                    }
+                    Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         listener.onCursorOpened(context, statement);
                     } else {
@@ -210,6 +225,7 @@ public final class ServiceDecorators {
             listener.onFailure(session, e);
             throw e;
         } finally {
+            ConnectionObserver.onOperation(session);
             after.run();
         }
     }

@@ -6,9 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityHolder;
@@ -19,10 +17,19 @@ import org.hibernate.event.internal.DefaultInitializeCollectionEventListener;
 import org.hibernate.event.spi.AbstractEvent;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.resource.transaction.spi.TransactionCoordinator;
+import org.hibernate.resource.transaction.spi.TransactionStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about a session and its connection for which there is no stable SPI. */
 public final class SessionInternals {
+    private static final ClassValue<Boolean> ABORTS_ON_ERROR = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> dialect) {
+            return PostgreSQLDialect.class.isAssignableFrom(dialect)
+                    || dialect.getSimpleName().matches("(?:Postgres|Cockroach).*");
+        }
+    };
+
     private SessionInternals() {}
 
     /** Returns null for a stateless session in Hibernate 6.6. */
@@ -102,9 +109,7 @@ public final class SessionInternals {
 
     /** Returns whether a failed statement makes the database refuse the rest of the transaction. */
     public static boolean abortsOnError(SharedSessionContractImplementor session) {
-        Dialect dialect = session.getJdbcServices().getDialect();
-        return dialect instanceof PostgreSQLDialect
-                || dialect.getClass().getSimpleName().matches("(?:Postgres|PostgreSQL|Cockroach).*");
+        return ABORTS_ON_ERROR.get(session.getJdbcServices().getDialect().getClass());
     }
 
     /** A session joins a JTA transaction while its coordinator is being constructed. */
@@ -114,24 +119,11 @@ public final class SessionInternals {
                 || coordinator.getTransactionCoordinatorBuilder().isJta();
     }
 
-    /**
-     * Reports the exceptions that a session is about to throw, for which Hibernate has no event.
-     *
-     * @param commitListener then also receives those of a commit
-     */
-    public static void observeFailures(
-            SharedSessionContractImplementor session,
-            Consumer<Throwable> listener,
-            Consumer<Throwable> commitListener) {
-        var unused = session.getExceptionConverter(); // creates it
-        Proxies.decorate(Coupling.EXCEPTION_CONVERTER.member(), session, (method, arguments, invocation) -> {
-            if (arguments != null && arguments[0] instanceof Throwable failure) {
-                listener.accept(failure);
-                if (Coupling.COMMIT_FAILURE.hasName(method)) {
-                    commitListener.accept(failure);
-                }
-            }
-            return invocation.proceed();
-        });
+    /** Returns false once the database has ended the transaction, and Hibernate reports that. */
+    public static boolean isBeforeCompletion(SharedSessionContractImplementor session) {
+        TransactionStatus status = session.getTransactionCoordinator()
+                .getTransactionDriverControl()
+                .getStatus();
+        return status == TransactionStatus.ACTIVE || status == TransactionStatus.MARKED_ROLLBACK;
     }
 }

@@ -20,6 +20,10 @@ public final class SpringConnections {
                     && Boolean.FALSE.equals(Members.get(isOpen, holder));
         }
 
+        boolean isBorrowing(Object holder) {
+            return Members.get(lentConnection, holder) == null && Boolean.TRUE.equals(Members.get(isOpen, holder));
+        }
+
         Object lastUse(Object holder) {
             Object source = Members.get(handle, holder);
             if (source != null && Proxies.adviceOf(source) instanceof UseMarker known) {
@@ -76,6 +80,12 @@ public final class SpringConnections {
         return spring != null
                 && holders(spring).findAny().isPresent()
                 && holders(spring).allMatch(spring::isReturned);
+    }
+
+    /** Returns whether Spring is asking for the connection now: it has counted the request, and has no connection yet. */
+    boolean isBorrowing() {
+        Access spring = access;
+        return spring != null && holders(spring).anyMatch(spring::isBorrowing);
     }
 
     /** Returns a value that changes whenever Spring lends the connection; empty if it holds none. Under JTA, it does not ask the session. */

@@ -150,8 +150,18 @@ public record ColumnType(
         String text = value.toString();
         return (size <= 0 || text.length() <= size)
                 && !(traits.contains(Trait.TRIMS) && text.endsWith(" "))
-                && text.codePoints()
-                        .noneMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE);
+                && !hasUnpairedSurrogate(text);
+    }
+
+    private static boolean hasUnpairedSurrogate(String text) {
+        for (int i = 0; i < text.length(); ) {
+            int next = text.codePointAt(i);
+            if (next >= Character.MIN_SURROGATE && next <= Character.MAX_SURROGATE) {
+                return true;
+            }
+            i += Character.charCount(next);
+        }
+        return false;
     }
 
     /** Some databases have no negative zero. MySQL rounds to a declared scale. */
@@ -174,6 +184,11 @@ public record ColumnType(
     }
 
     private static boolean isOneOf(List<Class<?>> types, Object value) {
-        return types.stream().anyMatch(type -> type.isInstance(value));
+        for (Class<?> type : types) {
+            if (type.isInstance(value)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

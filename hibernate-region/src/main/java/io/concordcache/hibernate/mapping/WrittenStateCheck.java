@@ -5,7 +5,6 @@ import io.concordcache.hibernate.compat.MutationType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
@@ -114,9 +113,18 @@ public interface WrittenStateCheck {
     }
 
     private static WrittenStateCheck allOf(List<WrittenStateCheck> checks) {
-        return (state, columns) -> (state == null ? new Object[checks.size()] : state) instanceof Object[] values
-                && values.length == checks.size()
-                && IntStream.range(0, values.length).allMatch(i -> checks.get(i).isExact(values[i], columns));
+        return (state, columns) -> {
+            if (!((state == null ? new Object[checks.size()] : state) instanceof Object[] values)
+                    || values.length != checks.size()) {
+                return false;
+            }
+            for (int i = 0; i < values.length; i++) {
+                if (!checks.get(i).isExact(values[i], columns)) {
+                    return false;
+                }
+            }
+            return true;
+        };
     }
 
     private static WrittenStateCheck of(Property property, PersistentClass entity, MutationType type) {

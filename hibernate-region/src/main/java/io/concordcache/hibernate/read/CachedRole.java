@@ -40,8 +40,7 @@ public interface CachedRole {
     /** Returns the tag of the values. A key must have been {@linkplain #isReadable readable}. */
     long tag();
 
-    /** Returns whether a hit can make Hibernate load other entities or collections. */
-    boolean hasReferences();
+    ReferenceLayout references();
 
     /** Returns true if a hit must be answered as a miss, to be compared with the database. */
     boolean sample(SharedSessionContractImplementor session, RegionKey key);

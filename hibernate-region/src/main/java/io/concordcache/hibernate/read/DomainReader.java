@@ -12,6 +12,7 @@ import io.concordcache.raft.store.MissReason;
 import java.util.List;
 import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +49,8 @@ public final class DomainReader {
             role.counters().miss(reason, key.bytes());
             return null;
         }
-        boolean isHit = starting == null
-                ? isWorthServing(role, session, key, value)
-                : starting.collect(region.context(), key, value);
+        boolean isHit =
+                starting == null ? isWorthServing(role, session, key, value) : starting.collect(role, key, value);
         if (!isHit) {
             role.counters().miss(starting == null ? MissReason.BYPASSED_COST : MissReason.BYPASSED_FETCH_PLAN);
             return null;
@@ -68,6 +68,20 @@ public final class DomainReader {
         return value;
     }
 
+    /** Returns whether Hibernate only checks if an instance with an assigned id is new. A stateless session does not announce its loads. */
+    public static boolean isTransienceCheck(SharedSessionContractImplementor session, RegionKey key) {
+        EntityPersister entity = key.entity();
+        if (entity == null
+                || TransactionSync.of(session).reads().isLoading()
+                || entity.getIdentifierMapping().getUnsavedStrategy().isUnsaved(key.id()) != null) {
+            return false;
+        }
+        // An enhanced instance loads its attributes without an event.
+        boolean isCertain = session instanceof EventSource
+                && !entity.getBytecodeEnhancementMetadata().isEnhancedForLazyLoading();
+        return isCertain || Callers.isTransienceCheck();
+    }
+
     private static boolean isNaturalId(RegionKey key) {
         return key.entity() == null && key.collection() == null;
     }
@@ -76,14 +90,15 @@ public final class DomainReader {
     private static boolean isSkippedCheck(BaseRegion region, SharedSessionContractImplementor session, Bytes key) {
         return TransactionSync.of(session).reads().query() != null
                 ? region.writer().isPending(key) || !region.reader().isLocal(key)
-                : !region.reader().isLocal(key) && Callers.isNaturalIdCheck();
+                : !region.reader().isLocal(key)
+                        && (TransactionSync.of(session).reads().isLoading() || Callers.isNaturalIdCheck());
     }
 
     /** Returns the value or the {@link MissReason}. A key that is not worth a round trip is presumed absent. */
     private static Object readRemote(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
         RegionReads reads = TransactionSync.of(session).reads().of(region);
-        if (reads.wasLastReadAMiss() && key.entity() != null && Callers.isTransienceCheck()) {
+        if (reads.wasLastReadAMiss() && isTransienceCheck(session, key)) {
             return MissReason.ABSENT;
         }
         if (!isNaturalId(key) && reads.isWorthPrefetching(key.bytes())) {
@@ -151,16 +166,20 @@ public final class DomainReader {
     /** Prefetches what the value refers to, and returns whether a hit costs no more statements than a miss. */
     private static boolean isWorthServing(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
-        if (!role.hasReferences() && !References.hasSubselects(session, key.entity())) {
+        if (!role.references().hasEager() && !References.hasSubselects(session, key.entity())) {
+            return true;
+        }
+        if (TransactionSync.of(session).reads().takeWalked(key.bytes())) {
             return true;
         }
         ReferenceWalk walk =
                 ReferenceWalk.ofHit(session, role.region().context().keys());
-        walk.addReferencesOf(key, value);
+        walk.addReferencesOf(role, key, value);
         if (walk.advance()) {
             prefetchPending(role, session, key);
         }
         int statements = walk.finish();
+        walk.rememberIfComplete();
         EntityPersister entity = key.entity();
         return walk.isFree()
                 || (statements <= 1 && new PendingLoads(session, key).isAlone())

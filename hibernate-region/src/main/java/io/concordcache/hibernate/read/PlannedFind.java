@@ -2,7 +2,6 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.FetchPlans;
-import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
@@ -71,16 +70,17 @@ public final class PlannedFind implements SessionReads.Find {
     }
 
     private static void load(LoadEvent event, LoadType type, LoadEventListener loader) {
-        Runnable end = TransactionSync.of(event.getSession()).reads().beginLoad(type);
+        SessionReads reads = TransactionSync.of(event.getSession()).reads();
+        LoadType outer = reads.beginLoad(type);
         try {
             loader.onLoad(event, type);
         } finally {
-            end.run();
+            reads.endLoad(outer);
         }
     }
 
     private void run(SessionReads reads, LoadEventListener loader) {
-        Runnable end = reads.beginLoad(LoadEventListener.GET);
+        LoadType outer = reads.beginLoad(LoadEventListener.GET);
         reads.setFind(this);
         try {
             loadJoined(loader);
@@ -89,7 +89,7 @@ public final class PlannedFind implements SessionReads.Find {
             }
         } finally {
             reads.setFind(null);
-            end.run();
+            reads.endLoad(outer);
         }
         callbacks.forEach(Runnable::run);
     }
@@ -141,17 +141,18 @@ public final class PlannedFind implements SessionReads.Find {
     }
 
     /** Reads the rest of the plan, given the value of the entity to find. Returns whether the find is a hit. */
-    boolean collect(RegionContext context, RegionKey key, Object value) {
+    boolean collect(CachedRole role, RegionKey key, Object value) {
         EntityPersister entity = Objects.requireNonNull(key.entity());
         CacheEntry entry = (CacheEntry) entity.getCacheEntryStructure().destructure(value, session.getFactory());
         FetchTree tree = entity.isSubclassEntityName(entry.getSubclass())
-                ? FetchPlanAnalyzer.analyze(session, entity, context.mapping())
+                ? FetchPlanAnalyzer.analyze(
+                        session, entity, role.region().context().mapping())
                 : null;
         if (tree == null) {
             return false;
         }
         plan = tree;
-        values = ReferenceWalk.collect(session, context.keys(), key, value, tree);
+        values = ReferenceWalk.collect(session, role, key, value, tree);
         if (values != null) {
             // Defers eager collections. A set must not get an element that is still being assembled.
             session.getPersistenceContextInternal().beforeLoad();

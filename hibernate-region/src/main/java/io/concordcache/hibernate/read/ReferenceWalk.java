@@ -82,6 +82,9 @@ final class ReferenceWalk {
     /** Null unless the walk starts at the value of one entity. */
     private @Nullable EntityPersister rootEntity;
 
+    /** The entities whose references have all been followed. Null once a walk from one of them might find more. */
+    private @Nullable Set<Bytes> expanded = new HashSet<>();
+
     private int statements;
 
     private ReferenceWalk(
@@ -112,21 +115,28 @@ final class ReferenceWalk {
 
     /** Reads all that a fetch plan loads with an entity. Returns null if any of it needs SQL. */
     static @Nullable PlannedValues collect(
-            SharedSessionContractImplementor session, KeyCodec keys, RegionKey key, Object value, FetchTree plan) {
+            SharedSessionContractImplementor session, CachedRole role, RegionKey key, Object value, FetchTree plan) {
+        KeyCodec keys = role.region().context().keys();
         ReferenceWalk walk = new ReferenceWalk(session, keys, 0, RegionReads.Prefetch.READ_ALONE);
         walk.planned = new PlannedValues(session, keys, key, value);
         walk.visited.add(key.bytes());
-        References.scan(new Reference(key.entity(), null, key.parts(), plan, null), value, false, session, walk::add);
+        References.scan(
+                role.references(),
+                new Reference(key.entity(), null, key.parts(), plan, null),
+                value,
+                false,
+                session,
+                walk::add);
         return walk.finish() == 0 ? walk.planned : null;
     }
 
     /** Starts at a value that has been read. */
-    void addReferencesOf(RegionKey key, Object value) {
+    void addReferencesOf(CachedRole role, RegionKey key, Object value) {
         visited.add(key.bytes());
         rootEntity = key.entity();
         boolean isOneOfMany =
                 References.hasSubselects(session, key.entity()) && new PendingLoads(session, key).isInBatch();
-        References.scan(Reference.to(key), value, isOneOfMany, session, this::add);
+        References.scan(role.references(), Reference.to(key), value, isOneOfMany, session, this::add);
     }
 
     void add(Reference root) {
@@ -287,18 +297,40 @@ final class ReferenceWalk {
     /** Adds the target's own references. Returns false if this node does not have it. */
     private boolean expand(Target target) {
         RegionReader reader = target.role.region().reader();
+        boolean hasSubselects = References.hasSubselects(session, target.reference.entity());
         if (planned == null
-                && !target.role.hasReferences()
-                && !References.hasSubselects(session, target.reference.entity())
+                && !target.role.references().hasEager()
+                && !hasSubselects
                 && target.reference.fetches().isEmpty()) {
-            return reader.containsLocally(target.key, target.role.tag());
+            return reader.peekDecoded(target.key) != null || reader.containsLocally(target.key, target.role.tag());
         }
-        Object value =
-                planned == null ? reader.peek(target.key, target.role.tag()) : planned.read(target.role, target.key);
-        if (value != null) {
-            References.scan(target.reference, value, target.isOneOfMany(), session, found -> add(found, target));
+        Object value = planned == null ? reader.peekDecoded(target.key) : planned.read(target.role, target.key);
+        if (value == null && planned == null) {
+            value = reader.peek(target.key, target.role.tag());
         }
-        return value != null;
+        if (value == null) {
+            return false;
+        }
+        if (!References.scan(
+                        target.role.references(),
+                        target.reference,
+                        value,
+                        target.isOneOfMany(),
+                        session,
+                        found -> add(found, target))
+                || hasSubselects) {
+            expanded = null;
+        } else if (expanded != null && target.reference.entity() != null) {
+            expanded.add(target.key);
+        }
+        return true;
+    }
+
+    /** Spares the hits that follow their own walks, if this one has found all that they need. */
+    void rememberIfComplete() {
+        if (statements == 0 && separateLoads == null && expanded != null && !expanded.isEmpty()) {
+            TransactionSync.of(session).reads().recordWalked(expanded);
+        }
     }
 
     private void countAbsent(Target target) {

@@ -19,8 +19,9 @@ final class KeyHistory {
     private long storeClears;
 
     void onCached(Bytes key) {
-        cached.set(index(key, KEY_BITS));
-        cleared.clear(index(key, KEY_BITS));
+        int index = index(key, KEY_BITS);
+        cached.set(index);
+        cleared.clear(index);
     }
 
     void onClear(MissReason reason) {
@@ -46,7 +47,7 @@ final class KeyHistory {
 
     /** Returns whether the load follows a miss that was counted as absent. */
     boolean onLoadOutcome(Bytes key) {
-        return take(missed, index(key, MISS_BITS));
+        return !missed.isEmpty() && take(missed, index(key, MISS_BITS));
     }
 
     private static boolean take(BitSet bits, int index) {

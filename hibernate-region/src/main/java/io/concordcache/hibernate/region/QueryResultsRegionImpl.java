@@ -127,7 +127,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (sampler != null && !sampler.onResultLoad(session, value)) {
             return;
         }
-        boolean hasChanges = TransactionSync.of(session).locks().hasPending();
+        boolean hasChanges = TransactionSync.of(session).pending().exist();
         if (bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
                 || TransactionSync.of(session).getCachingTimestamp() == Stamp.ZERO
@@ -175,7 +175,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 && session.getFactory().getCache().getTimestampsCache().getRegion()
                         instanceof TimestampsRegionImpl timestamps
                 && spaces.stream()
-                        .noneMatch(space -> TransactionSync.of(session).locks().isSpacePending(timestamps, space));
+                        .noneMatch(
+                                space -> TransactionSync.of(session).pending().coverSpace(timestamps, space));
     }
 
     private static boolean isUpToDate(

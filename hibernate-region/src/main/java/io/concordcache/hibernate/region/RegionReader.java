@@ -6,6 +6,7 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
@@ -57,6 +58,7 @@ public final class RegionReader {
     private final EntryReader reader;
     private final RegionCounters counters;
     private final ValueCodec values;
+    private final boolean isMember;
     private final @Nullable NearCacheMap<Bytes, NearEntry> near;
 
     /** @param maxDecoded how many decoded values to keep; 0 for none */
@@ -67,6 +69,7 @@ public final class RegionReader {
         this.region = region;
         this.reader = reader;
         this.values = context.values();
+        this.isMember = store.store().metrics().member() != null;
         this.near = maxDecoded == 0
                 ? null
                 : new NearCacheMap<>(store.store().memory().nearCaches(), maxDecoded, NearEntry::heapBytes);
@@ -97,6 +100,17 @@ public final class RegionReader {
             known = decodeAndKeep(key, tag, entry, EntryReader.NO_REVISION);
         }
         return known == null ? null : known.value();
+    }
+
+    /** A cheaper {@link #peek} that finds only what a member has read before, and does not count as a use of the entry. */
+    public @Nullable Object peekDecoded(Bytes key) {
+        NearEntry known = near == null || !isMember ? null : near.peek(key);
+        return known != null
+                        && known.hasRevision(reader.revision(key))
+                        && (known.expiresAtMillis() == Expiry.NEVER
+                                || known.expiresAtMillis() > System.currentTimeMillis())
+                ? known.value()
+                : null;
     }
 
     /** See {@link EntryReader#clears}. */

@@ -52,7 +52,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (!isUsable()) {
             return unknown(transaction, MissReason.STORE_UNAVAILABLE);
         }
-        if (transaction.locks().isSpacePending(this, space)) {
+        if (transaction.pending().coverSpace(this, space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }
         if (transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)) {

@@ -32,7 +32,7 @@ final class BulkStatements {
     static boolean isWrite(JdbcOperationQuery statement) {
         String sql = statement.getSqlString();
         return statement instanceof JdbcOperationQueryMutation
-                || ((!SELECT.matcher(sql).lookingAt() || mayEmbedAWrite(statement))
+                || ((!(sql.startsWith("select ") || SELECT.matcher(sql).lookingAt()) || mayEmbedAWrite(statement))
                         && TARGET.matcher(code(statement)).find());
     }
 

@@ -11,10 +11,11 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.hibernate.transaction.CollectionOwners;
 import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.SessionLocks;
-import io.concordcache.hibernate.transaction.SessionRows;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.util.Collection;
 import java.util.Collections;
@@ -227,7 +228,9 @@ final class DependentLocker {
                 && keys.referrers() == null
                 && dependency.use() == Dependency.Use.ELEMENTS
                 && rowKey.size() == 1) {
-            SessionRows.Owner owner = locks.rows()
+            CollectionOwners.Owner owner = TransactionSync.of(context.session())
+                    .reads()
+                    .owners()
                     .ownerOf(
                             dependency.role().name(),
                             Objects.requireNonNull(row.get(rowKey).get(0)));

@@ -73,7 +73,7 @@ final class MutationTranslator {
                     new TableChange(table.name(), type, null), rows, RowValues.EMPTY, Set.of(), entity, true));
         }
         RowWrite update = update(entity, rows, written, assigned);
-        return session instanceof EventSource || !Callers.isUpsert()
+        return session instanceof EventSource || mutation.statements().arePlainUpdates() || !Callers.isUpsert()
                 ? List.of(update)
                 : List.of(update, insert(entity, written, rows.example().with(assigned)));
     }

@@ -112,7 +112,7 @@ public final class StatementInvalidator implements StatementListener {
                         execution.getSession(),
                         () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query));
         TransactionSync transaction = TransactionSync.of(execution.getSession());
-        if (transaction.locks().hasPending()) {
+        if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());
         }
         Runnable endOrigin =

@@ -48,7 +48,11 @@ public final class LockBuilder {
         return new Command.SoftLock(
                 id,
                 timeoutMillis,
-                slots.stream().filter(slot -> !caches.contains(slot.cacheId())).toList(),
+                caches.isEmpty()
+                        ? List.copyOf(slots)
+                        : slots.stream()
+                                .filter(slot -> !caches.contains(slot.cacheId()))
+                                .toList(),
                 List.copyOf(caches),
                 prefixes,
                 checks);

@@ -11,6 +11,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.resource.transaction.spi.TransactionObserver;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -22,7 +23,7 @@ final class CommitBarrier {
 
     private final SharedSessionContractImplementor owner;
     private final CommitTracker commits;
-    private final Set<Runnable> postponed = new LinkedHashSet<>();
+    private @Nullable Set<Runnable> postponed;
     private boolean isOpen;
     private boolean isObserving;
 
@@ -102,6 +103,9 @@ final class CommitBarrier {
 
     /** @param locking is idempotent */
     void postpone(Runnable locking) {
+        if (postponed == null) {
+            postponed = new LinkedHashSet<>();
+        }
         postponed.add(locking);
     }
 
@@ -112,12 +116,14 @@ final class CommitBarrier {
      */
     void close() {
         isOpen = false;
-        postponed.forEach(Runnable::run);
-        postponed.clear();
+        if (postponed != null) {
+            postponed.forEach(Runnable::run);
+        }
+        postponed = null;
     }
 
     void reset() {
         isOpen = false;
-        postponed.clear();
+        postponed = null;
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.ConnectionUser;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.compat.SqlObserver;
 import io.concordcache.raft.jdbc.CommitFailures;
@@ -78,10 +79,9 @@ final class CommitTracker {
     }
 
     /** Nobody sees what the application runs, and it may keep the connection. On PostgreSQL only its own call of commit matters. */
-    void onExposure(ConnectionObserver.User user) {
+    void onExposure(ConnectionUser user) {
         if (!SqlEffect.commitsOnlyExplicitly(dialect())
-                || (user == ConnectionObserver.User.APPLICATION
-                        && transaction.get().hasWriters())) {
+                || (user == ConnectionUser.APPLICATION && transaction.get().hasWriters())) {
             transaction.get().recordPossibleCommit();
         }
     }

@@ -53,7 +53,7 @@ public final class LoadOrigin {
     private Cursors cursors = Cursors.NONE;
 
     /** The root entities whose instances in the session may differ from their rows, although they are not dirty. */
-    private final Set<String> distrusted = new HashSet<>();
+    private Set<String> distrusted = Set.of();
 
     LoadOrigin(SharedSessionContractImplementor session) {
         this.session = session;
@@ -158,6 +158,9 @@ public final class LoadOrigin {
     }
 
     public void distrustInstances(String rootName) {
+        if (distrusted.isEmpty()) {
+            distrusted = new HashSet<>();
+        }
         distrusted.add(rootName);
     }
 
@@ -169,9 +172,9 @@ public final class LoadOrigin {
     /** Notes that Hibernate does not offer the running query's entities to their regions, as for a result from the query cache. */
     public void onUnofferedRows() {
         if (running == null || running.shape == null) {
-            distrusted.add(ALL_ENTITIES);
+            distrustInstances(ALL_ENTITIES);
         } else {
-            distrusted.addAll(running.shape.alteredEntities());
+            running.shape.alteredEntities().forEach(this::distrustInstances);
         }
     }
 }

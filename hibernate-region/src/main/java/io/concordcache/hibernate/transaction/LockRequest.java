@@ -36,10 +36,13 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
 
     /** Returns the query spaces, whose timestamps the unlock advances. */
     List<Slot> marks() {
-        return keys.stream()
-                .filter(key -> key.region().isTimestamps() && key.region().isOpen())
-                .map(LockTarget::slot)
-                .toList();
+        List<Slot> marks = new ArrayList<>();
+        for (LockTarget key : keys) {
+            if (key.region().isTimestamps() && key.region().isOpen()) {
+                marks.add(key.slot());
+            }
+        }
+        return marks;
     }
 
     /** Splits the keys. The last request has the rest. */
@@ -53,11 +56,12 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
         return parts;
     }
 
-    List<RegionHandle> regions() {
-        return Stream.concat(roles().stream(), checks.stream().map(ConflictCheck::role))
-                .map(RoleHandle::region)
-                .distinct()
-                .toList();
+    Set<RegionHandle> regions() {
+        Set<RegionHandle> regions = new LinkedHashSet<>();
+        roleLocks.keySet().forEach(role -> regions.add(role.region()));
+        keys.forEach(key -> regions.add(key.region()));
+        checks.forEach(check -> regions.add(check.role().region()));
+        return regions;
     }
 
     /**
@@ -71,7 +75,9 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
             StoreConnection store, LockId id, long timeoutMillis, Consumer<RoleHandle> onCoarsened) {
         BitSet failed = new BitSet();
         if (tryLock(store, id, timeoutMillis, failed)) {
-            return failed.stream().mapToObj(checks::get).toList();
+            return failed.isEmpty()
+                    ? List.of()
+                    : failed.stream().mapToObj(checks::get).toList();
         }
         // A role's name alone may exceed the limit on keys.
         LockRequest byRole = byRole();
@@ -127,7 +133,7 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                         builder.build(
                                 id,
                                 timeoutMillis,
-                                hasPrefixLocks
+                                hasPrefixLocks && !checks.isEmpty()
                                         ? checks.stream()
                                                 .map(ConflictCheck::toCommand)
                                                 .toList()

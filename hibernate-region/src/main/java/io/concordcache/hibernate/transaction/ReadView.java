@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.ConnectionUser;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -171,14 +172,14 @@ public final class ReadView {
         mayHaveSnapshot = true;
     }
 
-    void onExposure(ConnectionObserver.User user) {
-        if (user == ConnectionObserver.User.APPLICATION) {
+    void onExposure(ConnectionUser user) {
+        if (user == ConnectionUser.APPLICATION) {
             onPossibleCommit();
         }
         if (hasQueried && session.isTransactionInProgress()) {
             return; // too late to change the level
         }
-        if (user == ConnectionObserver.User.SPRING_JDBC) {
+        if (user == ConnectionUser.SPRING_JDBC) {
             isolation.onSpringJdbc();
         } else {
             isolation.onExposure();

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.ConnectionUser;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.jdbc.DriverConnections;
 import jakarta.transaction.Synchronization;
@@ -70,7 +71,7 @@ public final class SessionConnection {
     }
 
     public static boolean isDml(String sql) {
-        return DML.matcher(withoutComment(sql)).lookingAt();
+        return SqlEffect.isGeneratedDml(sql) || DML.matcher(withoutComment(sql)).lookingAt();
     }
 
     private static String withoutComment(String sql) {
@@ -88,7 +89,7 @@ public final class SessionConnection {
         }
     }
 
-    public void onUse(Connection connection, ConnectionObserver.User user) {
+    public void onUse(Connection connection, ConnectionUser user) {
         switch (user) {
             case SPRING_BEGIN -> view.isolation().onPreparedBySpring();
             case NO_STATEMENT -> {}

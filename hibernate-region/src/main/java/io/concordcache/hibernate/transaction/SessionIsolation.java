@@ -131,7 +131,7 @@ final class SessionIsolation {
     }
 
     private @Nullable Integer ask() {
-        if (!session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
+        if (!ConnectionObserver.isConnected(session)) {
             return database.defaultIsolation().get();
         }
         if (isScrolling()) {

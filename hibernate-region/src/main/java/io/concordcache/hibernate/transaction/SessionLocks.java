@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.CommitFlushDetector;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -26,21 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks what one session changes, and decides when its soft lock is acquired and released. Confined to the session's thread. */
 public final class SessionLocks {
-    /** When locks are acquired and released. */
-    private enum Mode {
-        /** No transaction is known. Each lock is acquired at once, and released after its change. */
-        PER_CHANGE,
-        /**
-         * The session is stateless or shares another's transaction, so Hibernate does not announce the commit. Locks wait for the
-         * {@link CommitBarrier} if that is open, and a registered synchronization releases them.
-         */
-        SYNCHRONIZED,
-        /** The session owns its transaction. Locks matter only from the commit on, so one command acquires them all then. */
-        DEFERRED,
-        /** That command has been sent. A later change is locked at once. */
-        COMMITTING
-    }
-
     /** Why the session locks. */
     private enum Purpose {
         /** A refresh or a pessimistic lock, which commits even if the store is unavailable. */
@@ -67,19 +52,22 @@ public final class SessionLocks {
     private final Set<LockTarget> unfinished = new HashSet<>();
 
     private final Supplier<SharedTransaction<SessionLocks>> transaction;
-    private Mode mode = Mode.PER_CHANGE;
+    private LockTiming timing;
     private Purpose purpose = Purpose.READ;
 
     /** Set while {@link #collect} runs. */
     private @Nullable LockRequest collected;
 
     private @Nullable SessionEventListener flushListener;
+    private @Nullable CommitFlushDetector commitFlush;
 
     SessionLocks(
             SharedSessionContractImplementor session,
             StoreConnection store,
             Supplier<SharedTransaction<SessionLocks>> transaction,
-            Supplier<SessionConnection> connection) {
+            Supplier<SessionConnection> connection,
+            LockTiming timing) {
+        this.timing = timing;
         this.connection = connection;
         this.session = session;
         this.store = store;
@@ -97,12 +85,7 @@ public final class SessionLocks {
 
     /** Returns whether locks are only collected until the commit. */
     public boolean isDeferred() {
-        return mode == Mode.DEFERRED;
-    }
-
-    /** Returns whether the session owns a transaction, so that Hibernate reports its completion. */
-    boolean ownsTransaction() {
-        return mode == Mode.DEFERRED || mode == Mode.COMMITTING;
+        return timing == LockTiming.DEFERRED;
     }
 
     void onJoin() {
@@ -110,14 +93,14 @@ public final class SessionLocks {
             complete(true); // earlier work whose completion was never reported
         }
         if (isStateful()) {
-            mode = Mode.DEFERRED;
+            timing = LockTiming.DEFERRED;
         }
     }
 
     void beforeCompletion() {
-        if (mode == Mode.DEFERRED) {
+        if (timing == LockTiming.DEFERRED) {
             rows.settle();
-            mode = Mode.COMMITTING;
+            timing = LockTiming.COMMITTING;
             discardFillsIfAborted();
         }
         if (purpose == Purpose.WRITE && hasChanged()) {
@@ -151,7 +134,7 @@ public final class SessionLocks {
      * @return what to run after the statement: without a transaction, it releases the locks unless Hibernate holds others
      */
     public Runnable lockForStatement(Runnable locking) {
-        if (mode == Mode.DEFERRED) {
+        if (timing == LockTiming.DEFERRED) {
             locking.run();
             beforeStatement();
             return () -> {};
@@ -162,7 +145,7 @@ public final class SessionLocks {
         boolean wasIdle = !hasChanged();
         collect(locking);
         beforeStatement();
-        return wasIdle && mode == Mode.PER_CHANGE ? () -> complete(true) : () -> {};
+        return wasIdle && timing == LockTiming.PER_CHANGE ? () -> complete(true) : () -> {};
     }
 
     private void beforeStatement() {
@@ -174,7 +157,7 @@ public final class SessionLocks {
 
     /** Waits for the end of {@link #collect}, which may revert a role's lock. Without a transaction, Hibernate's callbacks release the locks. */
     private void limitSize() {
-        if (mode == Mode.PER_CHANGE || collected != null) {
+        if (timing == LockTiming.PER_CHANGE || collected != null) {
             return;
         }
         while (batch.hasTooManyKeys(transaction.get())) {
@@ -198,7 +181,7 @@ public final class SessionLocks {
 
     /** Acquires the locks that {@code locking} requests, with one command at most. */
     private void collect(Runnable locking) {
-        if (mode == Mode.DEFERRED || collected != null) {
+        if (timing == LockTiming.DEFERRED || collected != null) {
             locking.run();
             return;
         }
@@ -227,13 +210,13 @@ public final class SessionLocks {
 
     /** Without a transaction, releases the locks of statements when the flush ends, unless Hibernate holds others. */
     public void releaseAfterFlush() {
-        if (ownsTransaction() || flushListener != null) {
+        if (timing.ownsTransaction() || flushListener != null) {
             return;
         }
         flushListener = new SessionEventListener() {
             @Override
             public void flushEnd(int entities, int collections) {
-                if (mode == Mode.PER_CHANGE && unfinished.isEmpty() && reportedSpaces.isEmpty()) {
+                if (timing == LockTiming.PER_CHANGE && unfinished.isEmpty() && reportedSpaces.isEmpty()) {
                     complete(true);
                 }
             }
@@ -243,12 +226,12 @@ public final class SessionLocks {
 
     /** Returns whether a stateless session without a transaction still has the lock of an earlier write, which may expire during the next. */
     private boolean isLeftOver() {
-        return !isStateful() && mode != Mode.SYNCHRONIZED && lock.isHalfExpired();
+        return !isStateful() && timing != LockTiming.SYNCHRONIZED && lock.isHalfExpired();
     }
 
     void onLeave() {
-        if (ownsTransaction()) {
-            mode = Mode.PER_CHANGE;
+        if (timing.ownsTransaction()) {
+            timing = LockTiming.PER_CHANGE;
         }
     }
 
@@ -265,48 +248,20 @@ public final class SessionLocks {
         return !session.isOpenOrWaitingForAutoClose();
     }
 
-    /** Returns whether the transaction has uncommitted changes, which its reads may include. */
-    public boolean hasPending() {
-        return transaction.get().hasWriters();
+    boolean hasLocked(LockTarget key) {
+        return items.contains(key);
     }
 
-    public boolean isPending(RoleHandle role, Bytes key) {
-        SharedTransaction<SessionLocks> shared = transaction.get();
-        if (!shared.hasWriters()) {
-            return false;
-        }
-        LockTarget place = new LockTarget(role, key);
-        return shared.findWriter(each -> each.changedSince(role) == 0 || each.items.contains(place)) != null;
+    boolean hasLockedSpace(LockTarget space) {
+        return spaces.contains(space);
     }
 
-    /** Returns the timestamp from which the transaction may have changed the role's entries without knowing their keys, or {@link Long#MAX_VALUE}. */
-    public long pendingSince(RoleHandle role) {
-        return hasPending()
-                ? transaction
-                        .get()
-                        .writers()
-                        .mapToLong(each -> each.changedSince(role))
-                        .min()
-                        .orElse(Long.MAX_VALUE)
-                : Long.MAX_VALUE;
-    }
-
-    private long changedSince(RoleHandle role) {
+    long changedSince(RoleHandle role) {
         return Math.min(roles.lockedSince(role), conditional.atRiskSince(role));
-    }
-
-    /** Returns whether the transaction has inserted rows of the role, whose keys need no lock. */
-    public boolean hasInserted(RoleHandle role) {
-        return hasPending() && transaction.get().findWriter(each -> each.rows.hasInserted(role)) != null;
     }
 
     public boolean isCleared(RoleHandle role) {
         return roles.isCleared(role);
-    }
-
-    public boolean isSpacePending(RegionHandle timestamps, Bytes space) {
-        LockTarget place = LockTarget.ofSpace(timestamps, space);
-        return hasPending() && transaction.get().findWriter(each -> each.spaces.contains(place)) != null;
     }
 
     /** Locks keys whose change Hibernate does not know of. */
@@ -333,13 +288,20 @@ public final class SessionLocks {
         LockTarget place = new LockTarget(role, key);
         transaction.get().addWriter(this);
         boolean isNew = !isEscalated(role) && items.add(place);
-        if (isNew && connection.get().isExposed() && !Callers.isCommit()) {
+        if (isNew && connection.get().isExposed() && !isFlushingForCommit()) {
             discardFillsSoFar();
         }
         if (isNew) {
             requestKey(place);
         }
         limitSize();
+    }
+
+    private boolean isFlushingForCommit() {
+        if (commitFlush == null) {
+            commitFlush = CommitFlushDetector.of(session);
+        }
+        return commitFlush.isCommit();
     }
 
     /** Returns false for a stateful session without a transaction, which locks only to refresh. */
@@ -351,7 +313,7 @@ public final class SessionLocks {
 
     public void lockAll(RoleHandle role, ClearCause cause) {
         collect(() -> request(role, roles.addAll(role, cause)));
-        if (mode == Mode.DEFERRED) {
+        if (timing == LockTiming.DEFERRED) {
             connection.get().view().onFlush(FlushedKeys.allOf(role));
         }
     }
@@ -396,7 +358,7 @@ public final class SessionLocks {
     }
 
     public boolean detectsConflicts() {
-        return mode == Mode.DEFERRED && store.detectsConflicts();
+        return timing == LockTiming.DEFERRED && store.detectsConflicts();
     }
 
     /**
@@ -411,7 +373,7 @@ public final class SessionLocks {
         }
         lockSpace(timestamps, space);
         reportedSpaces.add(place);
-        if (mode == Mode.PER_CHANGE) {
+        if (timing == LockTiming.PER_CHANGE) {
             unfinished.add(place);
         }
     }
@@ -425,7 +387,7 @@ public final class SessionLocks {
     }
 
     private void requestKey(LockTarget place) {
-        if (mode == Mode.DEFERRED) {
+        if (timing == LockTiming.DEFERRED) {
             lock.defer(place);
             connection.get().view().onFlush(place);
             return;
@@ -444,7 +406,7 @@ public final class SessionLocks {
             throw e;
         }
         registerForCompletion();
-        if (mode == Mode.PER_CHANGE) {
+        if (timing == LockTiming.PER_CHANGE) {
             unfinished.add(place);
         }
     }
@@ -452,7 +414,7 @@ public final class SessionLocks {
     /** Reverts a rejected change, so that the session requests the lock again if it retries. */
     private void revert(Runnable removal) {
         removal.run();
-        if (!hasChanged() && mode != Mode.SYNCHRONIZED) {
+        if (!hasChanged() && timing != LockTiming.SYNCHRONIZED) {
             transaction.get().removeWriter(this);
         }
     }
@@ -517,7 +479,7 @@ public final class SessionLocks {
 
     /** Arranges to release the locks when a transaction that this session does not own completes. */
     private void registerForCompletion() {
-        if (mode != Mode.PER_CHANGE || !session.isTransactionInProgress()) {
+        if (timing != LockTiming.PER_CHANGE || !session.isTransactionInProgress()) {
             return;
         }
         session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
@@ -528,8 +490,8 @@ public final class SessionLocks {
 
             @Override
             public void afterCompletion(int status) {
-                if (mode == Mode.SYNCHRONIZED) {
-                    mode = Mode.PER_CHANGE;
+                if (timing == LockTiming.SYNCHRONIZED) {
+                    timing = LockTiming.PER_CHANGE;
                 }
                 if (isStateful() && !isClosed()) {
                     return; // Hibernate notifies this session itself, after reporting its writes
@@ -537,12 +499,12 @@ public final class SessionLocks {
                 complete(status == Status.STATUS_COMMITTED);
             }
         });
-        mode = Mode.SYNCHRONIZED;
+        timing = LockTiming.SYNCHRONIZED;
     }
 
     /** Releases the locks, and caches the written state if the changes were committed. */
     void complete(boolean successful) {
-        if (mode == Mode.PER_CHANGE && purpose == Purpose.WRITE) {
+        if (timing == LockTiming.PER_CHANGE && purpose == Purpose.WRITE) {
             connection.get().afterWriteWithoutTransaction();
         }
         if (!successful) {
@@ -550,7 +512,7 @@ public final class SessionLocks {
         } else if (lock.needsRelease() && transaction.get().hasUnansweredCommit()) {
             repair().holdUntilExpiry();
         } else if (lock.isHeld()) {
-            if (mode == Mode.PER_CHANGE && connection.get().hasImplicitWrites()) {
+            if (timing == LockTiming.PER_CHANGE && connection.get().hasImplicitWrites()) {
                 discardFillsSoFar();
             }
             roles.asMap().keySet().forEach(items::discardFills);
@@ -580,7 +542,7 @@ public final class SessionLocks {
 
     /** Without a transaction, each statement is a commit. */
     public void onStatementFailure(RuntimeException failure) {
-        if (mode == Mode.PER_CHANGE && lock.needsRelease() && CommitFailures.isOutcomeUnknown(failure)) {
+        if (timing == LockTiming.PER_CHANGE && lock.needsRelease() && CommitFailures.isOutcomeUnknown(failure)) {
             repair().holdUntilExpiry();
             reset();
         }
@@ -588,7 +550,9 @@ public final class SessionLocks {
 
     /** Locks the deferred changes while a statement commits them, and returns what to run after it. */
     Runnable lockForImplicitCommit() {
-        return mode == Mode.DEFERRED && purpose == Purpose.WRITE && hasChanged() ? repair().acquire() : () -> {};
+        return timing == LockTiming.DEFERRED && purpose == Purpose.WRITE && hasChanged()
+                ? repair().acquire()
+                : () -> {};
     }
 
     private RepairLock repair() {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.Bytes;
@@ -8,6 +9,7 @@ import jakarta.transaction.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -78,10 +80,15 @@ public final class SessionReads {
     private final LoadQueue queue;
     private final Supplier<SessionConnection> connection;
     private final BooleanSupplier isInTransaction;
-    private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
+
+    /** Null until a read is remote. */
+    private @Nullable Map<RegionHandle, RegionReads> regions;
 
     /** The statements that the eager collections examined since the last statement would cost. Null if there are none. */
     private @Nullable Map<Bytes, Integer> collectionCosts;
+
+    /** The entities whose eager references were all found in the cache since the last statement. Null if there are none. */
+    private @Nullable Set<Bytes> walked;
 
     /** The action of the statement that has just ended. */
     private @Nullable Runnable ifSucceeded;
@@ -91,6 +98,7 @@ public final class SessionReads {
     private @Nullable Object persisted;
     private @Nullable Find find;
     private @Nullable Samples samples;
+    private @Nullable CollectionOwners owners;
     private LoadEventListener.@Nullable LoadType loadType;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
@@ -109,21 +117,25 @@ public final class SessionReads {
     }
 
     public RegionReads of(RegionHandle region) {
+        if (regions == null) {
+            regions = new HashMap<>();
+        }
         return regions.computeIfAbsent(region, first -> new RegionReads());
     }
 
     /** Sends the loads of the previous transaction, and forgets what it has learned. */
     void reset() {
         sendLoads();
-        regions.clear();
+        regions = null;
         persisted = null;
         deferredLoads = null;
         collectionCosts = null;
+        walked = null;
         loads = 0;
     }
 
     public void forgetMisses() {
-        regions.clear();
+        regions = null;
     }
 
     public @Nullable Integer collectionCost(Bytes key) {
@@ -135,6 +147,19 @@ public final class SessionReads {
             collectionCosts = new HashMap<>();
         }
         collectionCosts.put(key, statements);
+    }
+
+    /** Takes over the set. */
+    public void recordWalked(Set<Bytes> keys) {
+        if (walked == null || walked.isEmpty() || walked.size() >= RegionReads.MAX_KEYS) {
+            walked = keys;
+        } else {
+            walked.addAll(keys);
+        }
+    }
+
+    public boolean takeWalked(Bytes key) {
+        return walked != null && walked.remove(key);
     }
 
     /** Directly follows the end of a statement that has not failed. */
@@ -164,6 +189,7 @@ public final class SessionReads {
             query = outer;
             ifSucceeded = started.onSuccess;
             collectionCosts = null;
+            walked = null;
             if (started.onEnd != null) {
                 started.onEnd.run();
             }
@@ -178,16 +204,26 @@ public final class SessionReads {
         return () -> multiLoad = outer;
     }
 
-    /** Returns what must run after the load. */
-    public Runnable beginLoad(LoadEventListener.LoadType type) {
+    /** Returns the argument for {@link #endLoad}. */
+    public LoadEventListener.@Nullable LoadType beginLoad(LoadEventListener.LoadType type) {
         LoadEventListener.LoadType outer = loadType;
         loadType = type;
-        return () -> loadType = outer;
+        ConnectionObserver.onOperation(session);
+        return outer;
+    }
+
+    public void endLoad(LoadEventListener.@Nullable LoadType outer) {
+        loadType = outer;
     }
 
     /** Returns the type of the innermost load by id that is in progress, or null. */
     public LoadEventListener.@Nullable LoadType loadType() {
         return loadType;
+    }
+
+    /** Returns whether a query or a load by id is in progress. */
+    public boolean isLoading() {
+        return loadType != null || query != null || multiLoad != null;
     }
 
     public void setPersisted(Object instance) {
@@ -197,13 +233,16 @@ public final class SessionReads {
     /** Returns true once, if a lookup outside any load is for the last argument of {@code persist}. */
     public boolean takePersisted(EntityPersister entity, Object id) {
         Object instance = persisted;
-        persisted = null;
-        return instance != null
-                && loadType == null
-                && query == null
-                && multiLoad == null
-                && instance.getClass() == entity.getMappedClass()
-                && id.equals(entity.getIdentifier(instance, session));
+        boolean isArgument = instance != null
+                && !isLoading()
+                && entity.isInstance(instance)
+                && session.getPersistenceContextInternal().getEntry(instance) == null
+                && entity.getIdentifierType()
+                        .isEqual(id, entity.getIdentifier(instance, session), session.getFactory());
+        if (isArgument) {
+            persisted = null;
+        }
+        return isArgument;
     }
 
     public @Nullable Find find() {
@@ -219,6 +258,13 @@ public final class SessionReads {
             samples = first.get();
         }
         return samples;
+    }
+
+    public CollectionOwners owners() {
+        if (owners == null) {
+            owners = new CollectionOwners();
+        }
+        return owners;
     }
 
     public @Nullable MultiLoad multiLoad() {
@@ -284,7 +330,7 @@ public final class SessionReads {
 
     /** See {@link RegionReads#takeArrival}. */
     public boolean takeArrival(RegionHandle region, Bytes key) {
-        RegionReads known = regions.get(region);
+        RegionReads known = regions == null ? null : regions.get(region);
         return known != null && known.takeArrival(key);
     }
 }

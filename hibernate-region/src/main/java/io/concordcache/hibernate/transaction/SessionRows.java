@@ -1,10 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RoleHandle;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,24 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.jspecify.annotations.Nullable;
 
 /** What a session knows of the rows that it writes, beyond Hibernate's own state. Confined to the session's thread. */
 public final class SessionRows {
-    private static final int MAX_COLLECTIONS = 256;
-    private static final int MAX_ELEMENTS = 100_000;
-
-    /** The disassembled key of the collection that had an element at some time from a timestamp on. */
-    public record Owner(Object key, long since) {}
-
-    private record ReadCollection(String role, Owner owner, List<Object> elements) {}
+    private static final int MAX_NEW_ROWS = 100_000;
 
     private final SharedSessionContractImplementor session;
 
-    /** Indexed only when the session writes, which most never do. */
-    private final Deque<ReadCollection> collections = new ArrayDeque<>(0);
-
-    private final Map<List<Object>, Owner> owners = new HashMap<>();
     private final Map<RoleHandle, Integer> selects = new HashMap<>();
     private final Set<RoleHandle> inserted = new HashSet<>();
     private final Set<RoleHandle> announced = new HashSet<>();
@@ -50,7 +37,7 @@ public final class SessionRows {
     }
 
     public void recordNewRow(String rootEntity, Object id) {
-        if (newRows.size() > MAX_ELEMENTS) {
+        if (newRows.size() > MAX_NEW_ROWS) {
             newRows.clear();
         }
         newRows.add(Arrays.asList(rootEntity, id));
@@ -59,25 +46,6 @@ public final class SessionRows {
     /** Returns true only for a row that this transaction has inserted. */
     public boolean isNewRow(String rootEntity, Object id) {
         return newRows.contains(List.of(rootEntity, id));
-    }
-
-    /** Remembers the elements of a collection whose entities do not refer to their owner. Hibernate's snapshot may come from a detached copy. */
-    public void recordCollection(String role, Owner owner, Object[] elements) {
-        if (collections.size() == MAX_COLLECTIONS) {
-            collections.removeFirst();
-        }
-        collections.add(new ReadCollection(role, owner, Arrays.asList(elements)));
-    }
-
-    public @Nullable Owner ownerOf(String role, Object element) {
-        while (!collections.isEmpty()) {
-            if (owners.size() > MAX_ELEMENTS) {
-                owners.clear();
-            }
-            ReadCollection read = collections.removeFirst();
-            read.elements.forEach(each -> owners.put(Arrays.asList(read.role, each), read.owner));
-        }
-        return owners.get(List.of(role, element));
     }
 
     /** Counts a select for the role's keys, and returns their number in this transaction. */

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.jdbc.NarayanaCommits;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
@@ -7,16 +8,16 @@ import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
-import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class SharedTransaction<S> {
     private final long began;
     private final long beganNanos = System.nanoTime();
-    private final CopyOnWriteArrayList<S> changed = new CopyOnWriteArrayList<>();
+
+    /** Copied on write. A JTA timeout completes a transaction on another thread. */
+    private volatile List<S> changed = List.of();
 
     private int keys;
     private volatile boolean mayHaveCommitted;
@@ -79,11 +82,19 @@ public final class SharedTransaction<S> {
 
     /** Registers a session that has uncommitted changes. */
     void addWriter(S session) {
-        changed.addIfAbsent(session);
+        if (!changed.contains(session)) {
+            update(all -> all.add(session));
+        }
     }
 
     void removeWriter(S session) {
-        changed.remove(session);
+        update(all -> all.remove(session));
+    }
+
+    private synchronized void update(Consumer<List<S>> change) {
+        List<S> copy = new ArrayList<>(changed);
+        change.accept(copy);
+        changed = List.copyOf(copy);
     }
 
     /** Returns the first session with changes that matches the predicate, or null. */
@@ -92,8 +103,8 @@ public final class SharedTransaction<S> {
         return changed.stream().filter(predicate).findFirst().orElse(null);
     }
 
-    Stream<S> writers() {
-        return changed.stream();
+    List<S> writers() {
+        return changed;
     }
 
     boolean hasWriters() {
@@ -108,7 +119,7 @@ public final class SharedTransaction<S> {
         SharedTransaction<S> join(SharedSessionContractImplementor session, LongSupplier now) {
             ServiceRegistryImplementor services = session.getFactory().getServiceRegistry();
             SharedTransaction<S> own = new SharedTransaction<>(now.getAsLong());
-            if (!services.requireService(TransactionCoordinatorBuilder.class).isJta()) {
+            if (!SessionInternals.usesJta(session)) {
                 return own;
             }
             JtaPlatform platform = services.requireService(JtaPlatform.class);

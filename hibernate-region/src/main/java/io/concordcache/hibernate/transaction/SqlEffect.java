@@ -44,7 +44,7 @@ enum SqlEffect {
                 .orElse(NONE);
     }
 
-    private static boolean isGeneratedDml(String sql) {
+    static boolean isGeneratedDml(String sql) {
         return sql.startsWith("select ")
                 || sql.startsWith("insert ")
                 || sql.startsWith("update ")

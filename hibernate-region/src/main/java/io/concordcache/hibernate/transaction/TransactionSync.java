@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -11,6 +12,7 @@ import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the begin and end of a session's transactions to its locks and its reads. Confined to the session's thread. */
@@ -18,13 +20,19 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private final SharedSessionContractImplementor session;
 
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions;
-    private final SessionLocks locks;
     private final LoadOrigin origin;
     private final SessionReads reads;
     private final StoreConnection store;
     private final SessionConnection connection;
     private SharedTransaction<SessionLocks> own;
     private @Nullable StaleKeys evictedByRollback;
+    private @Nullable TransactionSync owner;
+
+    /** Null until the session writes, which most never do. It then starts from the two fields below. */
+    private @Nullable SessionLocks locks;
+
+    private LockTiming timing = LockTiming.PER_CHANGE;
+    private long lastRollbackStart;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
@@ -36,14 +44,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
         this.jtaTransactions = jtaTransactions;
         own = new SharedTransaction<>(store.nowAfterOwnUnlocks());
-        locks = new SessionLocks(session, store, this::shared, this::connection);
         connection = new SessionConnection(
                 session,
                 new ReadView(session, store, database),
                 new CommitTracker(session, () -> own, this::failWriters),
                 () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
-        reads = new SessionReads(session, store.loads(), locks::ownsTransaction, this::connection);
+        reads = new SessionReads(session, store.loads(), () -> timing.ownsTransaction(), this::connection);
     }
 
     public static TransactionSync of(SharedSessionContractImplementor session) {
@@ -52,12 +59,15 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Returns this instance or, for a child session, that of the connection's owner. */
     private TransactionSync owner() {
-        JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
-        return jdbc != null
-                        && jdbc.getJdbcSessionOwner() instanceof SharedSessionContractImplementor owner
-                        && owner != session
-                ? of(owner)
-                : this;
+        if (owner == null) {
+            JdbcCoordinator jdbc = session.getJdbcCoordinator();
+            if (jdbc == null) {
+                return this; // the session is being constructed
+            }
+            Object first = jdbc.getJdbcSessionOwner();
+            owner = first != session && first instanceof SharedSessionContractImplementor parent ? of(parent) : this;
+        }
+        return owner;
     }
 
     private SharedTransaction<SessionLocks> shared() {
@@ -74,13 +84,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Evicts a locked key if the current transaction is rolled back. Does nothing unless locks are deferred to the commit. */
     public void evictOnRollback(RoleHandle role, Bytes key) {
-        if (!locks.isDeferred()) {
+        if (!locks().isDeferred()) {
             return;
         }
         if (evictedByRollback == null) {
             evictedByRollback = new StaleKeys(store);
         }
-        if (locks.isEscalated(role)) {
+        if (locks().isEscalated(role)) {
             evictedByRollback.addAll(role);
         } else {
             evictedByRollback.add(new LockTarget(role, key));
@@ -89,7 +99,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Returns whether a load may show changes of this transaction, by a trigger or by JDBC. */
     public boolean mayReadOwnChanges() {
-        return locks.hasPending() || connection().isExposed() || connection().hasImplicitWrites();
+        return pending().exist() || connection().isExposed() || connection().hasImplicitWrites();
     }
 
     /** Returns whether the session's statements show only committed data. */
@@ -103,7 +113,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
         // A savepoint from before the load may undo a trigger's change.
         boolean mayBeUndone =
-                (locks.hasPending() && connection().isExposed()) || connection().hasImplicitWrites();
+                (pending().exist() && connection().isExposed()) || connection().hasImplicitWrites();
         return !mayBeUndone && reads.sendAfterCommit(value, send);
     }
 
@@ -126,7 +136,16 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return resolver != null && resolver.isRoot(session.getTenantIdentifierValue());
     }
 
+    public PendingWrites pending() {
+        return PendingWrites.of(shared());
+    }
+
+    /** Only for writes, because it builds their state. */
     public SessionLocks locks() {
+        if (locks == null) {
+            locks = new SessionLocks(session, store, this::shared, this::connection, timing);
+            locks.rows().recordRollback(lastRollbackStart);
+        }
         return locks;
     }
 
@@ -141,7 +160,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionJoined() {
         reads.reset();
-        locks.onJoin();
+        ConnectionObserver.onTransactionBegin(session);
+        if (locks != null) {
+            locks.onJoin();
+        }
+        if (session instanceof EventSource) {
+            timing = LockTiming.DEFERRED;
+        }
         connection.barrier().onJoin();
         own = jtaTransactions.join(session, connection.view()::startTimestamp);
         connection.commits().onJoin();
@@ -152,20 +177,33 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void transactionCompleting() {
         connection.barrier().close();
         reads.beforeCompletion();
-        locks.beforeCompletion();
+        if (timing == LockTiming.DEFERRED) {
+            timing = LockTiming.COMMITTING;
+        }
+        if (locks != null) {
+            locks.beforeCompletion();
+        }
         connection.commits().beforeCommit();
     }
 
     @Override
     public void transactionCompleted(boolean successful) {
-        boolean sendsLoads = successful && locks.acceptsFills(); // the store would refuse most of a batch job's
-        locks.complete(successful);
+        // The store would refuse most loads of a batch job.
+        boolean sendsLoads = successful && (locks == null || locks.acceptsFills());
+        if (locks != null) {
+            locks.complete(successful);
+        } else if (!successful) {
+            lastRollbackStart = shared().startTimestamp();
+        }
         reads.afterCompletion(sendsLoads);
         if (!successful && evictedByRollback != null) {
             evictedByRollback.evict();
         }
         evictedByRollback = null;
-        locks.onLeave();
+        timing = LockTiming.PER_CHANGE;
+        if (locks != null) {
+            locks.onLeave();
+        }
         connection.afterCompletion();
         reads.reset();
     }
@@ -193,8 +231,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         if (SqlEffect.of(sql, session.getJdbcServices().getDialect()) != SqlEffect.COMMITS) {
             return () -> {};
         }
-        List<Runnable> releases =
-                shared().writers().map(SessionLocks::lockForImplicitCommit).toList();
+        List<Runnable> releases = shared().writers().stream()
+                .map(SessionLocks::lockForImplicitCommit)
+                .toList();
         return () -> releases.forEach(Runnable::run);
     }
 }

@@ -54,7 +54,7 @@ public record BoundConnection(Object holder, @Nullable DataSource source, Connec
             if (holder instanceof EntityManagerHolder jpa
                     && jpa.getEntityManager().isOpen()
                     && jpa.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session
-                    && session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
+                    && ConnectionObserver.isConnected(session)) {
                 return new BoundConnection(
                         holder,
                         key instanceof EntityManagerFactoryInfo unit ? unit.getDataSource() : null,

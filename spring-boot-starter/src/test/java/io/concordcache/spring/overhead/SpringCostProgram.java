@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.Session;
+import org.hibernate.annotations.NaturalId;
+import org.hibernate.annotations.NaturalIdCache;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cache.annotation.CacheEvict;
@@ -26,17 +29,23 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The operations of {@link SpringCostTest}, on a single node and on a client. */
 public final class SpringCostProgram implements CostMeter.Program {
     @Entity(name = "Product")
     @jakarta.persistence.Cacheable
+    @NaturalIdCache
     static class Product {
         @Id
         long id;
+
+        @NaturalId
+        String code;
 
         int stock;
     }
@@ -102,6 +111,7 @@ public final class SpringCostProgram implements CostMeter.Program {
                 .withBean(PersistenceManagedTypes.class, () -> PersistenceManagedTypes.of(Product.class.getName()))
                 .withPropertyValues(
                         "concord.hibernate.enabled=true",
+                        "spring.jpa.properties.hibernate.cache.use_query_cache=true",
                         "spring.jpa.properties.hibernate.cache.concord.read-timeout=1m")
                 .withPropertyValues(properties)
                 .run(context -> {
@@ -110,9 +120,10 @@ public final class SpringCostProgram implements CostMeter.Program {
                 });
     }
 
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no other load by natural id
     private static void measureJpa(CostMeter meter, String setup, ApplicationContext context) {
-        EntityManager entities =
-                SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+        EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+        EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
         JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
         TransactionTemplate writing = context.getBean(TransactionTemplate.class);
         TransactionTemplate readOnly = new TransactionTemplate(writing.getTransactionManager());
@@ -121,6 +132,7 @@ public final class SpringCostProgram implements CostMeter.Program {
         meter.measure(setup, "INSERT_OF_ONE", in(writing, run -> {
             Product product = new Product();
             product.id = run;
+            product.code = "P" + run;
             entities.persist(product);
         }));
         meter.measure(setup, "READ_ONLY_FIND", in(readOnly, run -> entities.find(Product.class, 0L)));
@@ -131,6 +143,33 @@ public final class SpringCostProgram implements CostMeter.Program {
                         readOnly,
                         run -> entities.createQuery("from Product where id = 0", Product.class)
                                 .getResultList()));
+        IntConsumer byCode = in(
+                readOnly,
+                run -> entities.unwrap(Session.class)
+                        .bySimpleNaturalId(Product.class)
+                        .load("P0"));
+        IntConsumer cached = in(
+                readOnly,
+                run -> entities.createQuery("from Product where id = 1", Product.class)
+                        .setHint("org.hibernate.cacheable", true)
+                        .getResultList());
+        meter.measure(setup, "NATURAL_ID_HIT", () -> byCode.accept(0), byCode);
+        meter.measure(setup, "CACHED_QUERY", () -> cached.accept(0), cached);
+        meter.measure(setup, "TWO_TRANSACTIONS_IN_VIEW", run -> {
+            try (EntityManager request = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));
+                byCode.andThen(cached).accept(run);
+                TransactionSynchronizationManager.unbindResource(factory);
+            }
+        });
+        meter.measure(
+                setup,
+                "ROLLBACK",
+                run -> writing.executeWithoutResult(status -> {
+                    entities.find(Product.class, 0L).stock++;
+                    entities.flush();
+                    status.setRollbackOnly();
+                }));
         meter.measure(setup, "UPDATE_OF_ONE", in(writing, run -> entities.find(Product.class, 0L).stock++));
         meter.measure(
                 setup,

@@ -1,0 +1,160 @@
+package io.concordcache.hibernate.compat;
+
+import org.hibernate.ConnectionReleaseMode;
+import org.hibernate.SessionEventListener;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells who takes a session's connection. Hibernate and Spring are recognized by the calls that precede theirs; anyone else, and any doubtful case, by the stack.
+ * Confined to the session's thread.
+ */
+@SuppressWarnings("serial") // a session does not serialize its listeners
+final class ConnectionUserFinder implements SessionEventListener {
+    /** What is known for all sessions of a factory. Thread-safe. */
+    static final class Environment {
+        private final SpringConnections connections;
+        private final SpringIsolation transaction;
+
+        /** These are learned from the stack. Only some versions of Hibernate take the connection when a select begins. */
+        private volatile boolean selectTakesConnection;
+
+        private volatile boolean hasSpringBegun;
+        private volatile boolean hasSpringBorrowed;
+
+        Environment(SpringConnections connections, SpringIsolation transaction) {
+            this.connections = connections;
+            this.transaction = transaction;
+        }
+    }
+
+    /** What the last call has announced. */
+    private enum Next {
+        UNKNOWN,
+        SELECT,
+        STATEMENT,
+        /** The parameters of a select. An array is created by the connection. */
+        BINDING,
+        SPRING_BEGIN,
+        SPRING_RESET
+    }
+
+    private final SharedSessionContractImplementor session;
+    private final Environment environment;
+    private Next next = Next.UNKNOWN;
+    private boolean isSelectUnprepared;
+    private boolean isResetDue;
+
+    /** Whether the session has done nothing since it was opened, or since its last transaction. */
+    private boolean isIdle = true;
+
+    ConnectionUserFinder(SharedSessionContractImplementor session, Environment environment) {
+        this.session = session;
+        this.environment = environment;
+    }
+
+    ConnectionUser find() {
+        ConnectionUser user = announced();
+        if (user == null) {
+            user = fromStack();
+        }
+        if (next != Next.BINDING) {
+            next = Next.UNKNOWN;
+        }
+        isIdle &= user == ConnectionUser.NO_STATEMENT;
+        isResetDue |= user == ConnectionUser.SPRING_BEGIN;
+        return user;
+    }
+
+    private @Nullable ConnectionUser announced() {
+        if (next == Next.STATEMENT) {
+            return ConnectionUser.HIBERNATE;
+        }
+        if (next == Next.SELECT && environment.selectTakesConnection) {
+            return ConnectionUser.NO_STATEMENT;
+        }
+        if (environment.hasSpringBorrowed && environment.connections.isBorrowing()) {
+            return ConnectionUser.SPRING_JDBC;
+        }
+        if (next == Next.SPRING_BEGIN && session instanceof EventSource && !session.isTransactionInProgress()) {
+            return ConnectionUser.SPRING_BEGIN;
+        }
+        if (next == Next.SPRING_RESET && hasSpringCompleted()) {
+            isResetDue = false;
+            return ConnectionUser.NO_STATEMENT;
+        }
+        return next == Next.BINDING ? ConnectionUser.HIBERNATE : null;
+    }
+
+    /** Spring clears a transaction's attributes after the application's last callback. */
+    private boolean hasSpringCompleted() {
+        return !session.isTransactionInProgress()
+                && !environment.transaction.isReadOnly()
+                && environment.transaction.level() == null;
+    }
+
+    private ConnectionUser fromStack() {
+        ConnectionUser user = Callers.connectionUser();
+        switch (user) {
+            case SPRING_BEGIN -> environment.hasSpringBegun = true;
+            case SPRING_JDBC -> environment.hasSpringBorrowed = true;
+            case NO_STATEMENT -> {
+                if (next == Next.SELECT) {
+                    environment.selectTakesConnection = true;
+                }
+            }
+            case HIBERNATE, APPLICATION -> {}
+        }
+        return user;
+    }
+
+    /** Spring asks for the mode before it prepares the connection. Hibernate asks after an operation, when the session is not idle. */
+    void onModeQuery(PhysicalConnectionHandlingMode mode) {
+        next = isIdle && environment.hasSpringBegun && mode.getReleaseMode() == ConnectionReleaseMode.ON_CLOSE
+                ? Next.SPRING_BEGIN
+                : Next.UNKNOWN;
+        isIdle = false;
+    }
+
+    /** Spring asks whether the session is connected before it resets the connection. */
+    void onConnectedQuery() {
+        next = isResetDue ? Next.SPRING_RESET : Next.UNKNOWN;
+    }
+
+    /** Notes an operation that may not need the connection. */
+    void onOperation() {
+        next = Next.UNKNOWN;
+        isSelectUnprepared = false;
+        isIdle = false;
+    }
+
+    void beforeSelect() {
+        next = Next.SELECT;
+        isSelectUnprepared = true;
+        isIdle = false;
+    }
+
+    @Override
+    public void jdbcPrepareStatementStart() {
+        next = Next.STATEMENT;
+    }
+
+    @Override
+    public void jdbcPrepareStatementEnd() {
+        next = isSelectUnprepared ? Next.BINDING : Next.UNKNOWN;
+        isSelectUnprepared = false;
+    }
+
+    @Override
+    public void jdbcExecuteStatementStart() {
+        next = Next.UNKNOWN;
+    }
+
+    @Override
+    public void transactionCompletion(boolean successful) {
+        next = Next.UNKNOWN;
+        isIdle = true;
+    }
+}

@@ -1,0 +1,139 @@
+package io.concordcache.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.local.LocalStore;
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import java.lang.reflect.Field;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.internal.DefaultPersistEventListener;
+import org.hibernate.event.spi.EventType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** What a session knows from its own state, instead of the stack, and what it builds only to write. */
+@Tag("each-version")
+class SessionStateTest {
+    @Entity(name = "Shelf")
+    static class Shelf {
+        @Id
+        long id;
+
+        @ManyToOne(cascade = CascadeType.PERSIST)
+        Item cascaded;
+
+        @ManyToOne
+        Item other;
+    }
+
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final SessionFactory factory =
+            new Databases().open(Map.of("hibernate.cache.concord.store", store), Item.class, Shelf.class);
+
+    @BeforeEach
+    void insert() {
+        factory.inTransaction(session -> {
+            session.persist(new Item(1, "old"));
+            session.persist(new Shelf());
+        });
+        assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();
+    }
+
+    @AfterEach
+    void close() {
+        factory.close();
+        store.close();
+    }
+
+    private static TransactionSync stateOf(Session session) {
+        return TransactionSync.of((SharedSessionContractImplementor) session);
+    }
+
+    @Test
+    void aReaderBuildsNothingForWritesButRemembersItsRollback() {
+        factory.inSession(session -> {
+            session.find(Item.class, 1L);
+            session.beginTransaction();
+            session.createSelectionQuery("from Item", Item.class)
+                    .setCacheable(true)
+                    .list();
+            session.getTransaction().commit();
+            session.beginTransaction();
+            long rolledBack = stateOf(session).getCachingTimestamp();
+            session.find(Item.class, 2L);
+            session.getTransaction().rollback();
+            assertThat(ReflectionSupport.tryToReadFieldValue(locksField(), stateOf(session))
+                            .toOptional())
+                    .isEmpty();
+
+            assertThat(stateOf(session).locks().rows().isAfterRollbacks(rolledBack))
+                    .isFalse();
+        });
+    }
+
+    private static Field locksField() {
+        return Stream.of(TransactionSync.class.getDeclaredFields())
+                .filter(each -> each.getType() == SessionLocks.class)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** After a hit, Hibernate would call the instance detached. */
+    private void assertFailsInTheDatabase(Consumer<Session> work) {
+        assertThatThrownBy(() -> factory.inTransaction(work)).hasRootCauseInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void aDuplicateThatAFlushPersistsIsNoHit() {
+        assertFailsInTheDatabase(session -> session.find(Shelf.class, 0L).cascaded = new Item(1, "new"));
+    }
+
+    @Test
+    void aDuplicateBehindAProxyIsNoHit() {
+        Item proxy = factory.fromSession(session -> {
+            Item reference = session.getReference(Item.class, 1L);
+            Hibernate.initialize(reference);
+            return reference;
+        });
+        assertFailsInTheDatabase(session -> session.persist(proxy));
+    }
+
+    @Test
+    void aDuplicateIsNoHitAfterTheApplicationHasReplacedTheListeners() {
+        factory.unwrap(SessionFactoryImplementor.class)
+                .getEventEngine()
+                .getListenerRegistry()
+                .setListeners(EventType.PERSIST, new DefaultPersistEventListener());
+        assertFailsInTheDatabase(session -> session.persist(new Item(1, "new")));
+    }
+
+    @Test
+    void aDetachedReferenceAfterAPersistIsAHit() {
+        long statements = Databases.selects(
+                factory,
+                () -> factory.inTransaction(session -> {
+                    Shelf shelf = new Shelf();
+                    shelf.id = 1;
+                    shelf.other = new Item(1, "old");
+                    session.persist(shelf);
+                }));
+        assertThat(statements).isOne();
+    }
+}
