@@ -212,8 +212,8 @@ final class PutRemoveHandler<A extends Annotation> {
                     known -> into.putResult(
                             known,
                             value,
-                            access ->
-                                    load != null && load.prepare().apply(value).getAsBoolean()));
+                            (access, prepared) -> load != null
+                                    && load.prepare().apply(prepared).getAsBoolean()));
         }
 
         private CacheAccess.@Nullable Load fence(CacheTarget into, @Nullable Cache<?, ?> opened) {

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
@@ -52,7 +53,7 @@ final class DeclaredTypesMarshaller implements Marshaller, LossDetector, ValueTe
     }
 
     @Override
-    public @Nullable String findLoss(Object value) {
-        return LossDetector.findLoss(delegate(), value);
+    public CheckedEncoding marshalChecked(Object value) {
+        return LossDetector.marshalChecked(delegate(), value);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
@@ -91,7 +92,7 @@ final class ExplicitLoads<K, V> {
                     return () -> cache.facade.storeLoaded(
                             key,
                             () -> cache.writes.writesThrough()
-                                    ? cache.writes.writeLoaded(key, value, stored, stamp)
+                                    ? cache.writes.writeLoaded(key, EncodedValue.unwrap(value), stored, stamp)
                                     : withoutWriter.test(stored));
                 },
                 () -> cache.client.isAbsentSince(bytes, stamp));

@@ -42,6 +42,19 @@ public interface CacheAccess {
         @Nullable
         Object restore();
 
+        /** Like {@link #restore}, for a hit: repeating it is cheap, and may share what is immutable. */
+        default @Nullable Object read() {
+            return restore();
+        }
+
+        /** Returns the object of which this is a snapshot. */
+        Object original();
+
+        /** Returns the {@linkplain CacheTarget#prepare prepared} original, which may be stored while it {@link #isUnchanged}. */
+        default Object prepared() {
+            return original();
+        }
+
         /** Returns whether the original object is still in this state. */
         boolean isUnchanged();
 
@@ -108,7 +121,7 @@ public interface CacheAccess {
         return () -> value;
     }
 
-    /** Throws if the cache cannot store the value. */
+    /** Takes a value that may be {@linkplain CacheTarget#prepare prepared}. Throws if the cache cannot store it. */
     Snapshot snapshot(Object value);
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */

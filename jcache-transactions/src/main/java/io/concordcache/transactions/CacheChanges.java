@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class CacheChanges {
     }
 
     /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
-    private record GuardedPut(@Override PendingValue value, long stamp, Predicate<Object> isCacheable)
+    private record GuardedPut(@Override PendingValue value, long stamp, Function<Object, @Nullable Object> prepare)
             implements Value {}
 
     /** A direct put that is stored at the commit in any case, and as it is then, as by Spring's decorator. */
@@ -189,13 +190,16 @@ final class CacheChanges {
             removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
             update.renew();
         }
-        Predicate<Object> isCacheable =
-                state -> origin == PendingValue.Origin.DIRECT_PUT || target.isCacheable(access, key, state);
+        Function<Object, @Nullable Object> prepare =
+                state -> origin == PendingValue.Origin.DIRECT_PUT ? state : target.prepare(access, key, state);
         if (access.writesThrough()) {
             access.callWriter(key, value); // it takes part in the transaction, and may store something else
-        } else if (isCacheable.test(value)) {
+            return;
+        }
+        Object prepared = prepare.apply(value);
+        if (prepared != null) {
             target.recordResult(access, key, value);
-            values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp, isCacheable));
+            values.put(id, new GuardedPut(new PendingValue(prepared, origin, access, contexts), stamp, prepare));
         }
     }
 
@@ -330,7 +334,7 @@ final class CacheChanges {
     /** A load that follows the eviction of its key stays private: the flush may still have changed its row. */
     private void fill(Object id, Value own) {
         if (own instanceof GuardedPut put) {
-            fill(id, put.value.toStore(put.isCacheable), put.stamp);
+            fill(id, put.value.toStore(put.prepare), put.stamp);
         } else if (own instanceof Loaded loaded
                 && removals.containsKey(ALL)
                 && !removals.containsKey(id)

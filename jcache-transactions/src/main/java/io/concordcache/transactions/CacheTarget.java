@@ -2,6 +2,7 @@ package io.concordcache.transactions;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
@@ -202,16 +203,17 @@ public abstract class CacheTarget {
 
     /** The put of an annotation. */
     public final boolean putResult(Object key, Object value) {
-        return putResult(key, value, access -> put(access, key, value));
+        return putResult(key, value, (access, prepared) -> put(access, key, prepared));
     }
 
-    /** Like {@link #replace}, but a value that is not {@linkplain #isCacheable cacheable} only goes to the writer. */
-    public final boolean putResult(Object key, Object value, Predicate<CacheAccess> put) {
+    /** Like {@link #replace}, with the {@linkplain #prepare prepared} value. One that is not cacheable only goes to the writer. */
+    public final boolean putResult(Object key, Object value, BiPredicate<CacheAccess, Object> put) {
         return replace(key, access -> {
             forgetDirectPut(access, key);
-            if (isCacheable(access, key, value)) {
+            Object prepared = prepare(access, key, value);
+            if (prepared != null) {
                 recordResult(access, key, value);
-                return put.test(access);
+                return put.test(access, prepared);
             }
             if (access.writesThrough()) {
                 access.callWriter(key, value);
@@ -220,22 +222,24 @@ public abstract class CacheTarget {
         });
     }
 
-    /** Returns false, and warns once, if the cache of an annotated method would accept the entry, but a hit could differ from it. */
-    public final boolean isCacheable(CacheAccess access, Object key, Object value) {
-        String loss = CacheFailures.HAS_CONCORD ? ConcordAccessLimits.findLoss(access, key, value) : null;
-        if (loss != null) {
-            warnOfUncacheable(loss);
-        }
-        return loss == null;
+    /**
+     * Checks the result of an annotated method. That may serialize it, so pass the returned object to the put, load or snapshot in its place.
+     *
+     * @return null, with one warning, if the cache would accept the entry, but a hit could differ from it
+     */
+    public final @Nullable Object prepare(CacheAccess access, Object key, Object value) {
+        return CacheFailures.HAS_CONCORD
+                ? ConcordAccessLimits.prepare(access, key, value, this::warnOfUncacheable)
+                : value;
     }
 
-    /** Like {@link #isCacheable}, and removes the old value if the refreshed one cannot replace it. */
-    final boolean prepareRefresh(CacheAccess access, Object key, Object value) {
-        boolean isCacheable = isCacheable(access, key, value);
-        if (!isCacheable || (CacheFailures.HAS_CONCORD && ConcordAccessLimits.rejects(access, value))) {
+    /** Like {@link #prepare}, and removes the old value if the refreshed one cannot replace it. */
+    final @Nullable Object prepareRefresh(CacheAccess access, Object key, Object value) {
+        Object prepared = prepare(access, key, value);
+        if (prepared == null || (CacheFailures.HAS_CONCORD && ConcordAccessLimits.rejects(access, prepared))) {
             invalidate(key);
         }
-        return isCacheable;
+        return prepared;
     }
 
     /** Runs a put, and removes the key if that fails or returns false. */

@@ -7,7 +7,9 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.operation.CacheUpdate;
+import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.EntryCodec;
+import io.concordcache.jcache.operation.ValueSnapshot;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.marshal.MarshalException;
@@ -99,7 +101,12 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             return () -> value;
         }
         try {
-            return support.codec().findLoss(value) == null ? snapshot(value)::restore : null;
+            EncodedValue checked = support.codec().encodeChecked(value);
+            if (checked != null && checked.loss() != null) {
+                return null;
+            }
+            Bytes state = support.codec().value(checked == null ? value : checked);
+            return () -> support.codec().readValue(state);
         } catch (RuntimeException e) {
             return null; // storing it reports the failure
         }
@@ -112,22 +119,36 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public Snapshot snapshot(Object value) {
-        Bytes state = support.codec().value(value);
+        ValueSnapshot snapshot = new ValueSnapshot(support.codec(), value);
         return new Snapshot() {
-
             @Override
             public @Nullable Object restore() {
-                return support.codec().readValue(state);
+                return support.codec().readValue(snapshot.encoded().bytes());
+            }
+
+            @Override
+            public @Nullable Object read() {
+                return snapshot.read();
+            }
+
+            @Override
+            public Object original() {
+                return snapshot.encoded().value();
+            }
+
+            @Override
+            public Object prepared() {
+                return snapshot.encoded();
             }
 
             @Override
             public boolean isUnchanged() {
-                return state.equals(support.codec().value(value));
+                return snapshot.isUnchanged();
             }
 
             @Override
             public int bytes() {
-                return state.length();
+                return snapshot.encoded().bytes().length();
             }
         };
     }

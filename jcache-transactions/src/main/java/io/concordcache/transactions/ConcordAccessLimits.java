@@ -1,9 +1,11 @@
 package io.concordcache.transactions;
 
 import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.store.RequestRejectedException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tells which keys and values Concord's caches cannot hold for annotated methods. Loaded only if the provider is on the class path. */
@@ -42,12 +44,18 @@ final class ConcordAccessLimits {
                 : null;
     }
 
-    /** Describes why a hit could differ from a call of the method, or returns null. */
-    static @Nullable String findLoss(CacheAccess access, Object key, Object value) {
+    /** See {@link CacheTarget#prepare}. The consumer learns why a hit could differ from a call of the method. */
+    static @Nullable Object prepare(CacheAccess access, Object key, Object value, Consumer<String> onLoss) {
         if (!(access instanceof ConcordAccess concord) || !concord.support().holdsMethodResults()) {
-            return null;
+            return value;
         }
         String ambiguity = findAmbiguity(access, key);
-        return ambiguity != null ? ambiguity : concord.support().codec().findLoss(value);
+        EncodedValue encoded = ambiguity == null ? concord.support().codec().encodeChecked(value) : null;
+        String loss = encoded == null ? ambiguity : encoded.loss();
+        if (loss != null) {
+            onLoss.accept(loss);
+            return null;
+        }
+        return encoded == null ? value : encoded;
     }
 }

@@ -156,9 +156,10 @@ public final class GuardedLoad {
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
     public boolean store(Object value) {
-        if (endRefresh == null
-                ? !request.target.isCacheable(access, request.key, value)
-                : !request.target.prepareRefresh(access, request.key, value)) {
+        Object prepared = endRefresh == null
+                ? request.target.prepare(access, request.key, value)
+                : request.target.prepareRefresh(access, request.key, value);
+        if (prepared == null) {
             return false;
         }
         request.target.recordResult(access, request.key, value);
@@ -167,8 +168,8 @@ public final class GuardedLoad {
         CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;
         Predicate<Object> store = state -> guarded.prepare().apply(state).getAsBoolean();
         return start == null
-                ? store.test(value)
-                : start.transaction.store(isBackdated ? start.backdatedTo(stamp) : start, value, store);
+                ? store.test(prepared)
+                : start.transaction.store(isBackdated ? start.backdatedTo(stamp) : start, prepared, store);
     }
 
     /** Returns whether the calling thread's value came from a replica that may lack a change of the key. Blocks. */

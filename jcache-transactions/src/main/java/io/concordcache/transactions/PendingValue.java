@@ -3,7 +3,7 @@ package io.concordcache.transactions;
 import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +37,15 @@ final class PendingValue {
     private final CacheAccess.Snapshot returned;
     private final @Nullable EntityTracker entities;
 
-    /** Throws if the cache cannot store the value. */
-    PendingValue(Object value, Origin origin, CacheAccess access, PersistenceContexts contexts) {
-        this.value = value;
+    /** Whether callers may share the unchanged value; null until the first hit. */
+    private @Nullable Boolean isShareable;
+
+    /** Takes a value that may be {@linkplain CacheTarget#prepare prepared}. Throws if the cache cannot store it. */
+    PendingValue(Object prepared, Origin origin, CacheAccess access, PersistenceContexts contexts) {
         this.origin = origin;
         this.access = access;
-        this.returned = access.snapshot(value);
+        this.returned = access.snapshot(prepared);
+        this.value = returned.original();
         this.entities = EntityTracker.of(value, contexts, MIN_NODES + NODES_PER_BYTE * returned.bytes());
     }
 
@@ -56,18 +59,18 @@ final class PendingValue {
         }
     }
 
-    /** Returns the object to store now; null if no state is known to be right. */
+    /** Returns the object to store now, possibly prepared; null if no state is known to be right. */
     @Nullable
     Object toStore() {
-        return toStore(changed -> true);
+        return toStore(changed -> changed);
     }
 
     /** Like {@link #toStore()}, with a check of a state that the call has not seen. */
     @Nullable
-    Object toStore(Predicate<Object> isCacheable) {
+    Object toStore(Function<Object, @Nullable Object> prepare) {
         return switch (state()) {
-            case UNCHANGED -> value;
-            case CURRENT -> isCacheable.test(value) ? value : null;
+            case UNCHANGED -> returned.prepared();
+            case CURRENT -> prepare.apply(value);
             case AS_RETURNED -> returned.restore();
             case NONE -> null;
         };
@@ -77,18 +80,29 @@ final class PendingValue {
     @Nullable
     Object toRead() {
         if (origin != Origin.LOAD) {
-            if (keepsIdentity()) {
-                return toStore();
-            }
-            return state() == State.NONE ? null : returned.restore();
+            State state = state();
+            return switch (state) {
+                case UNCHANGED, CURRENT -> keepsIdentity(state) ? value : returned.read();
+                case AS_RETURNED -> returned.read();
+                case NONE -> null;
+            };
         }
         // The transaction may have saved an object that it has edited, by any means.
-        return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
+        return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.read() : null;
     }
 
     /** A transaction has one instance of an entity also without a cache, and would lose the edits of a copy. */
-    private boolean keepsIdentity() {
-        return (entities != null && entities.mayHaveEntities()) || access.mayShare(value);
+    private boolean keepsIdentity(State state) {
+        if (entities != null && entities.mayHaveEntities()) {
+            return true;
+        }
+        if (state != State.UNCHANGED) {
+            return access.mayShare(value);
+        }
+        if (isShareable == null) {
+            isShareable = access.mayShare(value);
+        }
+        return isShareable;
     }
 
     private State state() {

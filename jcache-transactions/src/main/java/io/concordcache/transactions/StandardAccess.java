@@ -28,6 +28,10 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
     public Snapshot snapshot(Object value) {
         byte[] state = serialize(value);
         return new Snapshot() {
+            @Override
+            public Object original() {
+                return value;
+            }
 
             @Override
             public @Nullable Object restore() {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,69 @@ public abstract class TransactionRulesContract {
 
             assertThat(read(key)).as(name).isEqualTo(name.contains("put") ? "new" : MISS);
         });
+    }
+
+    private List<BiConsumer<String, Object>> storingCalls() {
+        manager.declareValueType("prices", CountedPart.Bean.class);
+        manager.declareValueType("prices", CountedPart.class);
+        return List.of(
+                (key, value) -> methods.get(key, () -> value),
+                (key, value) -> methods.getOnce(key, () -> value),
+                (key, value) -> methods.put(key, value, NOTHING));
+    }
+
+    private static List<Object> countedValues() {
+        return List.of(
+                Map.of("part", new CountedPart()),
+                Collections.unmodifiableList(new ArrayList<>(List.of(new CountedPart()))),
+                new ArrayList<>(List.of(new CountedPart.Bean())));
+    }
+
+    @Test
+    public void aResultIsSerializedOnce() {
+        for (Consumer<Runnable> scope : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+            for (BiConsumer<String, Object> store : storingCalls()) {
+                for (Object value : countedValues()) {
+                    String key = newKey();
+                    assertThat(CountedPart.during(() -> scope.accept(() -> store.accept(key, value)))
+                                    .writes())
+                            .isOne();
+                }
+            }
+        }
+    }
+
+    @Test
+    public void repeatedHitsOnAnOwnValueSerializeNothing() {
+        for (BiConsumer<String, Object> store : storingCalls()) {
+            for (Object value : countedValues()) {
+                String key = newKey();
+                Runnable hit = () -> assertThat(methods.get(key, () -> MISS)).hasSameClassAs(value);
+                methods.newTransaction(() -> {
+                    store.accept(key, value);
+                    assertThat(CountedPart.during(hit).writes()).isZero();
+                    assertThat(CountedPart.during(hit)).isEqualTo(new CountedPart.Counts(0, 0));
+                });
+                hit.run();
+            }
+        }
+    }
+
+    @Test
+    public void anEditAfterOwnHitsIsDetected() {
+        for (BiConsumer<String, Object> store : storingCalls()) {
+            String key = newKey();
+            CountedPart.Bean bean = new CountedPart.Bean();
+            rollBack(() -> {
+                store.accept(key, bean);
+                for (int i = 0; i < 3; i++) {
+                    assertThat(((CountedPart.Bean) methods.get(key, () -> MISS)).amount++)
+                            .isZero();
+                }
+                bean.amount++;
+                assertThat(methods.get(key, () -> MISS)).isEqualTo(MISS);
+            });
+        }
     }
 
     /** Takes the least of several counts, because lease renewals are commands too. Counts only those for the home shard. */

@@ -5,12 +5,14 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.copy.EditDetector;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
@@ -30,6 +32,8 @@ public final class EntryCodec<K, V> {
     private static final Logger LOG = Log.of(EntryCodec.class);
     /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
     private static final int MAX_WARNINGS = 100;
+
+    private static final long MIN_WATCHED_OBJECTS = 10_000;
 
     private static final String DECLARE_TYPE =
             "Declare the type with ConcordCacheManager.declareValueType, or clear the cache if its type has changed";
@@ -181,8 +185,12 @@ public final class EntryCodec<K, V> {
         return names != null && names.hasSeenLegacyNames();
     }
 
-    /** Checks and marshals a value. */
+    /** Checks and marshals a value, unless it is an {@link EncodedValue} of this codec. */
     public Bytes value(Object value) {
+        if (value instanceof EncodedValue encoded) {
+            checkValue(encoded.value());
+            return equals(encoded.codec()) ? encoded.bytes() : value(encoded.value());
+        }
         check(value, valueType, "value");
         try {
             return Bytes.wrap(valueMarshaller.marshal(value));
@@ -192,15 +200,35 @@ public final class EntryCodec<K, V> {
         }
     }
 
-    /** Describes what a reader of the value would miss. Returns null if nothing, or if {@link #value} rejects it. */
-    public @Nullable String findLoss(Object value) {
+    /** Marshals a value, and finds what a reader would miss. Returns null if it needs no check, or if {@link #value} rejects it. */
+    public @Nullable EncodedValue encodeChecked(Object value) {
+        if (ImmutableTypes.isLeaf(value) || value instanceof byte[] || !hasOwnValueFormat()) {
+            return null;
+        }
         try {
-            return ImmutableTypes.isLeaf(value) || value instanceof byte[]
-                    ? null
-                    : LossDetector.findLoss(valueMarshaller, value);
+            CheckedEncoding checked = LossDetector.marshalChecked(valueMarshaller, value);
+            return new EncodedValue(this, value, Bytes.wrap(checked.bytes()), checked.loss());
         } catch (MarshalException e) {
             return null;
         }
+    }
+
+    /** An application's marshaller is trusted to lose nothing, and may store more than the fields of a value. */
+    private boolean hasOwnValueFormat() {
+        return valueMarshaller instanceof StandardMarshaller || valueMarshaller instanceof LossDetector;
+    }
+
+    /** See {@link EditDetector#of}. */
+    @Nullable
+    EditDetector editDetector(EncodedValue encoded) {
+        if (ImmutableTypes.isLeaf(encoded.value())
+                || valueMarshaller.isImmutable(encoded.value().getClass())) {
+            return EditDetector.IMMUTABLE;
+        }
+        return hasOwnValueFormat()
+                ? EditDetector.of(
+                        encoded.value(), MIN_WATCHED_OBJECTS + encoded.bytes().length())
+                : null;
     }
 
     /** See {@link KeyMarshaller#isOrdered}; false for a rejected key. Does not block. */

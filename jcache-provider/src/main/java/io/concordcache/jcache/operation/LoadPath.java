@@ -102,7 +102,7 @@ public final class LoadPath<K, V> {
             V winner = write == null
                     ? null
                     : settle(visit, write, storeOrCheck(List.of(write)).get(0));
-            return winner == null ? loaded : winner;
+            return winner == null && loaded != null ? EncodedValue.unwrap(loaded) : winner;
         } catch (CacheException e) {
             if (isFailureShared) {
                 visit.failed(e);

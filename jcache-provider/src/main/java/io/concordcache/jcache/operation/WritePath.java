@@ -137,7 +137,7 @@ public final class WritePath<K, V> {
         }
         if (loaderAndWriter.writesThrough()) {
             return exclusively(bytes, seen -> {
-                loaderAndWriter.write(new ConcordEntry<>(key, value));
+                loaderAndWriter.write(new ConcordEntry<>(key, EncodedValue.unwrap(value)));
                 return put(seen, stored, ttl);
             });
         }

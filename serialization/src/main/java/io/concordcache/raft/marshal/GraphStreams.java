@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Writes and reads plain serialization streams, within the filter and limits of one marshaller. */
-record GraphStreams(ClassFilter filter, ClassResolver resolver, DepthLimit depthLimit) {
+record GraphStreams(ClassFilter filter, ClassResolver resolver, DepthLimit depthLimit, ReadBackPolicy readBacks) {
     GraphWriter writer(OutputStream bytes, Consumer<Object> parts) throws IOException {
         return new GraphWriter(bytes, filter.newGraphCheck(), depthLimit, parts, UnaryOperator.identity());
     }

@@ -28,6 +28,11 @@ final class GraphWriter extends ObjectOutputStream {
     private final Consumer<Object> parts;
     private final UnaryOperator<Object> substitute;
     private @Nullable Map<Object, Object> unified;
+
+    /** The stream's first graph, until its depth is checked. Later graphs refer back to it, which a {@link GraphProfile} does not know. */
+    private @Nullable Object unprofiled;
+
+    private boolean hasWritten;
     private long references;
     private int objectsBeforeDepthCheck;
     private @Nullable MarshalException refusal;
@@ -46,7 +51,6 @@ final class GraphWriter extends ObjectOutputStream {
         this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.parts = parts;
         this.substitute = substitute;
-        this.objectsBeforeDepthCheck = depthLimit.written();
         enableReplaceObject(true);
     }
 
@@ -56,6 +60,9 @@ final class GraphWriter extends ObjectOutputStream {
      */
     void writeGraph(Object root) throws IOException {
         unified = StableKeyTypes.equalKeysGiveEqualBytes(root.getClass()) ? new HashMap<>() : null;
+        unprofiled = !hasWritten && substitute.equals(UnaryOperator.identity()) ? root : null;
+        hasWritten = true;
+        objectsBeforeDepthCheck = depthLimit.written();
         writeObject(root);
         flush();
         if (refusal != null) {
@@ -105,13 +112,23 @@ final class GraphWriter extends ObjectOutputStream {
             throw GraphLimits.exceeded("more references", GraphLimits.REFERENCES);
         }
         if (--objectsBeforeDepthCheck <= 0) {
-            int depth = depth();
-            if (depth > depthLimit.written()) {
-                throw depthLimit.exceeded();
-            }
-            // Each object adds at most one level, so the limit cannot be exceeded sooner.
-            objectsBeforeDepthCheck = Math.max(depthLimit.stride(), depthLimit.written() - depth + 1);
+            checkDepth();
         }
+    }
+
+    private void checkDepth() {
+        Object root = unprofiled;
+        unprofiled = null;
+        if (root != null && GraphProfile.of(root).isWithin(depthLimit)) {
+            objectsBeforeDepthCheck = Integer.MAX_VALUE;
+            return;
+        }
+        int depth = depth();
+        if (depth > depthLimit.written()) {
+            throw depthLimit.exceeded();
+        }
+        // Each object adds at most one level, so the limit cannot be exceeded sooner.
+        objectsBeforeDepthCheck = Math.max(depthLimit.stride(), depthLimit.written() - depth + 1);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,19 +35,17 @@ final class InheritedStateWriter {
     /** Enough for a composite id. */
     private static final int MAX_PREVIEW_PARTS = 32;
 
-    /** @param loss what a reader misses, or null */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Written(byte[] bytes, @Nullable String loss) {}
-
     private final GraphStreams streams;
     private final BiPredicate<Object, Field> isWritten;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
     private final List<Object> owners = new ArrayList<>();
+    private final List<@Nullable Object[]> rows = new ArrayList<>();
     private final IdentityHashMap<Object, Integer> offsets = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Boolean> selfContained = new IdentityHashMap<>();
     private @Nullable GraphWriter out;
     private boolean needsPreviews;
     private boolean hasFields;
+    private boolean omitsFields;
     private long hashedKeys;
 
     private InheritedStateWriter(GraphStreams streams, BiPredicate<Object, Field> isWanted) {
@@ -62,7 +61,7 @@ final class InheritedStateWriter {
      *
      * @param owners the objects with inherited fields that Java serialization reaches
      */
-    static @Nullable Written write(
+    static @Nullable CheckedEncoding write(
             GraphStreams streams, Object value, List<Object> owners, int maxBytes, Consumer<Object> parts) {
         BiPredicate<Object, Field> omitted = omittedByHooks(streams, value, owners);
         BiPredicate<Object, Field> simple = (owner, field) -> {
@@ -76,8 +75,8 @@ final class InheritedStateWriter {
                 InheritedStateWriter writer = new InheritedStateWriter(streams, wanted);
                 byte[] encoding = writer.encode(value, parts);
                 if (encoding.length <= maxBytes) {
-                    String loss = writer.findLoss(encoding);
-                    return new Written(encoding, loss == null ? null : loss + cause);
+                    String loss = writer.findLoss(value, encoding);
+                    return new CheckedEncoding(encoding, loss == null ? null : loss + cause);
                 }
                 cause = " (the value would exceed limits.value)";
             } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
@@ -85,6 +84,32 @@ final class InheritedStateWriter {
             }
         }
         return null;
+    }
+
+    /**
+     * Like {@link #write}, without an earlier pass that finds the owners. Returns the plain encoding if there are none, and null unless
+     * all inherited data can simply be written.
+     */
+    static byte @Nullable [] writeDirectly(GraphStreams streams, Object value, int maxBytes, Consumer<Object> parts) {
+        InheritedStateWriter writer = new InheritedStateWriter(streams, (owner, field) -> true);
+        try {
+            byte[] encoding = writer.encode(value, parts);
+            if (writer.owners.isEmpty()) {
+                return toPlain(encoding);
+            }
+            return encoding.length <= maxBytes
+                            && writer.owners.stream().noneMatch(InheritedStateWriter::writesItself)
+                            && writer.findLoss(value, encoding) == null
+                    ? encoding
+                    : null;
+        } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
+            return null; // the separate passes report or avoid the failure
+        }
+    }
+
+    /** Drops the mark, the final null and the offset from an encoding without rows. */
+    private static byte[] toPlain(byte[] encoding) {
+        return StreamMark.removeFrom(Arrays.copyOf(encoding, encoding.length - 1 - Integer.BYTES));
     }
 
     /** A class may write inherited fields itself, and in another form. */
@@ -114,7 +139,6 @@ final class InheritedStateWriter {
     }
 
     private byte[] encode(Object value, Consumer<Object> parts) throws IOException {
-        List<@Nullable Object[]> rows = new ArrayList<>();
         bytes.write(Tag.SERIALIZED);
         try (GraphWriter stream = streams.writer(bytes, parts.andThen(this::beforeWriting))) {
             out = stream;
@@ -179,6 +203,8 @@ final class InheritedStateWriter {
                 hasFields = true;
                 row.add(name);
                 row.add(FieldLayout.get(field, owner));
+            } else {
+                omitsFields = true;
             }
         });
         return row.toArray();
@@ -214,13 +240,18 @@ final class InheritedStateWriter {
         }
     }
 
-    private @Nullable String findLoss(byte[] encoding) throws IOException, ClassNotFoundException {
+    private @Nullable String findLoss(Object value, byte[] encoding) throws IOException, ClassNotFoundException {
+        GraphProfile profile = GraphProfile.of(List.of(value, rows));
+        if (!omitsFields && streams.readBacks().isKnownReadable(profile, encoding.length)) {
+            return null;
+        }
         InheritedStateReader reader = new InheritedStateReader(streams, encoding);
         var unused = reader.read();
         if (hasFields && !reader.hasIntactTables(hashedKeys)) {
             throw new MarshalException("a set or map would not find its keys");
         }
-        for (int i = 0; i < owners.size(); i++) {
+        streams.readBacks().recordReadable(profile);
+        for (int i = 0; omitsFields && i < owners.size(); i++) {
             Object owner = owners.get(i);
             InheritedFields fields = Objects.requireNonNull(InheritedFields.of(owner));
             for (Field field : fields.withData(owner).values()) {

@@ -10,8 +10,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ public final class StandardMarshaller implements Marshaller {
     private final ClassResolver resolver;
     private final DepthLimit depthLimit;
     private final GraphOptions options;
+    private final ReadBackPolicy readBacks;
+
+    /** The names of the classes whose values have had inherited fields in some part, and whether one pass has always written them. */
+    private final Map<String, Boolean> writesDirectly = new ConcurrentHashMap<>();
 
     /**
      * Creates a marshaller that writes objects nested up to 90 levels deep, which every release can read.
@@ -65,6 +71,7 @@ public final class StandardMarshaller implements Marshaller {
         this.resolver = resolver;
         this.depthLimit = depthLimit;
         this.options = options;
+        this.readBacks = new ReadBackPolicy(resolver, depthLimit);
     }
 
     /**
@@ -99,7 +106,35 @@ public final class StandardMarshaller implements Marshaller {
         if (value instanceof Long) { // the usual identifier
             return LONGS.encode(value);
         }
-        return value instanceof String text ? StringCodec.encode(text) : marshal(value, part -> {});
+        if (value instanceof String text) {
+            return StringCodec.encode(text);
+        }
+        byte[] direct = marshalDirectly(value);
+        return direct != null ? direct : marshal(value, part -> {});
+    }
+
+    /** Writes a value that probably has inherited fields in one pass. Returns null for other values, and if a field may be lost. */
+    private byte @Nullable [] marshalDirectly(Object value) {
+        String name = value.getClass().getName();
+        if (!writesDirectly.getOrDefault(name, false)) {
+            return null;
+        }
+        Set<Class<?>> others = new HashSet<>();
+        byte[] bytes = InheritedStateWriter.writeDirectly(streams(), value, options.inheritedLimit(), part -> {
+            if (InheritedFields.of(part) == null) {
+                others.add(part.getClass());
+            }
+        });
+        if (bytes == null || findInaccessibleField(others) != null) {
+            writesDirectly.put(name, false);
+            return null;
+        }
+        return bytes;
+    }
+
+    private @Nullable CheckedEncoding marshalInherited(Object value, List<Object> owners, Consumer<Object> parts) {
+        writesDirectly.putIfAbsent(value.getClass().getName(), true);
+        return InheritedStateWriter.write(streams(), value, owners, options.inheritedLimit(), parts);
     }
 
     /** @param parts receives each record and each serialized object */
@@ -116,8 +151,7 @@ public final class StandardMarshaller implements Marshaller {
         if (owners.isEmpty()) {
             return plain;
         }
-        InheritedStateWriter.Written written =
-                InheritedStateWriter.write(streams(), value, owners, options.inheritedLimit(), parts);
+        CheckedEncoding written = marshalInherited(value, owners, parts);
         if (written != null && written.loss() != null) {
             LostFieldWarner.warnOnce(owners.get(0).getClass(), written.loss());
         }
@@ -127,6 +161,19 @@ public final class StandardMarshaller implements Marshaller {
     /** See {@link LossDetector#findLoss(Object)}. */
     @Nullable
     String findLoss(Object value) {
+        return marshalChecked(value).loss();
+    }
+
+    /** See {@link LossDetector#marshalChecked(Object)}. */
+    CheckedEncoding marshalChecked(Object value) {
+        if (!keepsInheritedFields()) {
+            return new CheckedEncoding(marshal(value), null);
+        }
+        byte[] direct = marshalDirectly(value);
+        if (direct != null) {
+            boolean needsNoCheck = StreamMark.isIn(direct) || direct.length > options.inheritedLimit();
+            return new CheckedEncoding(direct, needsNoCheck ? null : readBackUnlessKnown(value, direct));
+        }
         List<Object> owners = new ArrayList<>();
         Set<Class<?>> others = new HashSet<>();
         byte[] plain = marshalPlain(value, part -> {
@@ -137,20 +184,43 @@ public final class StandardMarshaller implements Marshaller {
             }
         });
         if (plain.length > options.inheritedLimit()) {
-            return null; // the store rejects it
+            return new CheckedEncoding(plain, null); // the store rejects it
         }
-        for (Class<?> type : others) {
-            String inaccessible = LostFieldWarner.warningFor(type);
-            if (!inaccessible.isEmpty()) {
-                return inaccessible;
+        String inaccessible = findInaccessibleField(others);
+        if (inaccessible != null) {
+            return new CheckedEncoding(plain, inaccessible);
+        }
+        if (owners.isEmpty()) {
+            return new CheckedEncoding(plain, readBackUnlessKnown(value, plain));
+        }
+        CheckedEncoding written = marshalInherited(value, owners, part -> {});
+        return written != null ? written : new CheckedEncoding(plain, readBack(value, plain));
+    }
+
+    private static @Nullable String findInaccessibleField(Set<Class<?>> types) {
+        for (Class<?> type : types) {
+            String warning = LostFieldWarner.warningFor(type);
+            if (!warning.isEmpty()) {
+                return warning;
             }
         }
-        InheritedStateWriter.Written written = owners.isEmpty()
-                ? null
-                : InheritedStateWriter.write(streams(), value, owners, options.inheritedLimit(), part -> {});
-        if (written != null) {
-            return written.loss();
+        return null;
+    }
+
+    private @Nullable String readBackUnlessKnown(Object value, byte[] plain) {
+        GraphProfile profile = GraphProfile.of(value);
+        if (readBacks.isKnownReadable(profile, plain.length)) {
+            return null;
         }
+        String failure = readBack(value, plain);
+        if (failure == null) {
+            readBacks.recordReadable(profile);
+        }
+        return failure;
+    }
+
+    /** Describes why the bytes cannot be read, or returns null. */
+    private @Nullable String readBack(Object value, byte[] plain) {
         try {
             var unused = unmarshal(plain);
             return null;
@@ -160,7 +230,7 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     private GraphStreams streams() {
-        return new GraphStreams(filter, resolver, depthLimit);
+        return new GraphStreams(filter, resolver, depthLimit, readBacks);
     }
 
     private byte[] marshalPlain(Object value, Consumer<Object> parts) {

@@ -16,6 +16,13 @@ public final class StreamMark {
                 && encoding[POSITION] == ObjectStreamConstants.TC_RESET;
     }
 
+    static byte[] removeFrom(byte[] encoding) {
+        return ByteBuffer.allocate(encoding.length - 1)
+                .put(encoding, 0, POSITION)
+                .put(encoding, POSITION + 1, encoding.length - POSITION - 1)
+                .array();
+    }
+
     public static byte[] addTo(byte[] encoding) {
         return ByteBuffer.allocate(encoding.length + 1)
                 .put(encoding, 0, POSITION)

@@ -88,11 +88,12 @@ final class SynchronizedLoad {
             }
             return null;
         }
-        if (!request.target().isCacheable(request.access(), request.key(), value)) {
+        Object prepared = request.target().prepare(request.access(), request.key(), value);
+        if (prepared == null) {
             return null;
         }
         // The cache guards the time since the loader began, but not an older snapshot, persistence context or replica.
-        return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isStorable()) ? value : null;
+        return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isStorable()) ? prepared : null;
     }
 
     private @Nullable Object afterCommit() {

@@ -9,6 +9,8 @@ import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.StoreRole;
+import io.concordcache.transactions.CountedPart;
+import io.concordcache.transactions.StoreFixture;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -38,6 +40,24 @@ class SpringRulesTest {
             });
 
             assertThat(read(key)).isEqualTo("new");
+        }
+
+        @Test
+        public void jsonIsWrittenOnceForAMissItsHitsAndTheCommit() throws IOException {
+            ConcordCacheManager store =
+                    StoreFixture.start(StoreRole.SINGLE_NODE, "caches.prices.marshaller=json", opened);
+            SpringMethods json = startContext(store).getBean(SpringMethods.class);
+            store.declareValueType("prices", CountedPart.class);
+            String key = newKey();
+
+            CountedPart.Counts counts = CountedPart.during(() -> json.newTransaction(() -> {
+                for (int i = 0; i < 5; i++) {
+                    json.get(key, CountedPart::new);
+                }
+            }));
+
+            assertThat(counts).as("read back, and read by the first hit").isEqualTo(new CountedPart.Counts(1, 2));
+            assertThat(json.get(key, () -> MISS)).isInstanceOf(CountedPart.class);
         }
 
         @Test

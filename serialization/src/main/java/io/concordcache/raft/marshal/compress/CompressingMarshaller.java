@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal.compress;
 
+import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.LossDetector;
@@ -48,7 +49,10 @@ public final class CompressingMarshaller implements Marshaller, LossDetector, Va
     /** {@inheritDoc} */
     @Override
     public byte[] marshal(Object value) {
-        byte[] bytes = plain.marshal(value);
+        return compressed(plain.marshal(value));
+    }
+
+    private byte[] compressed(byte[] bytes) {
         if (compression != Compression.OFF && bytes.length >= threshold && bytes.length <= maxBytes) {
             byte[] compressed = compression.compress(bytes);
             EncodingWriter out = new EncodingWriter(
@@ -106,7 +110,8 @@ public final class CompressingMarshaller implements Marshaller, LossDetector, Va
     }
 
     @Override
-    public @Nullable String findLoss(Object value) {
-        return LossDetector.findLoss(plain, value);
+    public CheckedEncoding marshalChecked(Object value) {
+        CheckedEncoding checked = LossDetector.marshalChecked(plain, value);
+        return new CheckedEncoding(compressed(checked.bytes()), checked.loss());
     }
 }

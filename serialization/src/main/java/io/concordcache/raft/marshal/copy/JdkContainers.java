@@ -1,11 +1,6 @@
 package io.concordcache.raft.marshal.copy;
 
-import static java.util.Objects.requireNonNull;
-
-import java.io.IOException;
-import java.io.ObjectOutputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import io.concordcache.raft.marshal.inspect.ViewUnwrapper;
 import java.lang.reflect.Array;
 import java.util.AbstractMap;
 import java.util.ArrayDeque;
@@ -129,7 +124,8 @@ public final class JdkContainers {
         return (int) Math.ceil(size / 0.75);
     }
 
-    private static Object[] elements(Object container) {
+    /** Returns the elements in a new array; for a map, alternating keys and values. */
+    static Object[] elements(Object container) {
         if (container instanceof Collection<?> collection) {
             return collection.toArray(new Object[0]);
         } else if (container instanceof Optional<?> optional) {
@@ -276,14 +272,12 @@ public final class JdkContainers {
 
     /** Lists from {@code Stream.toList} have the same class as those from {@code List.of}, but permit null. */
     private static Content immutableList(Object list) {
-        ObjectCopier rebuilder;
-        try {
-            var unused = ((List<?>) list).contains(null);
-            rebuilder = (none, parts) -> Arrays.stream(parts).toList();
-        } catch (NullPointerException e) {
-            rebuilder = (none, parts) -> List.of(parts);
-        }
-        return new Content(Kind.IMMUTABLE, elements(list), rebuilder);
+        Object[] elements = elements(list);
+        // copyOf returns its argument only if that rejects null.
+        boolean permitsNull = Arrays.asList(elements).contains(null) || List.copyOf((List<?>) list) != list;
+        ObjectCopier rebuilder =
+                permitsNull ? (none, parts) -> Arrays.stream(parts).toList() : (none, parts) -> List.of(parts);
+        return new Content(Kind.IMMUTABLE, elements, rebuilder);
     }
 
     private static Object immutableMap(Object[] parts) {
@@ -299,32 +293,7 @@ public final class JdkContainers {
                 view -> new Content(Kind.UNMODIFIABLE_VIEW, new Object[] {backing(view)}, rebuilder));
     }
 
-    /** Returns a view's backing collection, which only serialization reveals: it is the second object written. */
     private static Object backing(Object view) {
-        List<Object> written = new ArrayList<>();
-        try (ObjectOutputStream out = new ObjectOutputStream(OutputStream.nullOutputStream()) {
-            {
-                enableReplaceObject(true);
-            }
-
-            @Override
-            protected Object replaceObject(Object object) {
-                written.add(object);
-                return written.size() == 1 ? object : null;
-            }
-        }) {
-            out.writeObject(view);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Object backing = requireNonNull(written.get(1));
-        if (!backing.getClass().getName().equals("java.util.CollSer")) {
-            return backing;
-        }
-        // The serialization proxy of an immutable collection, for which any copy will do.
-        if (view instanceof Map<?, ?> map) {
-            return new LinkedHashMap<>(map);
-        }
-        return view instanceof Set<?> set ? new LinkedHashSet<>(set) : new ArrayList<>((Collection<?>) view);
+        return new ViewUnwrapper().backingOf(view);
     }
 }

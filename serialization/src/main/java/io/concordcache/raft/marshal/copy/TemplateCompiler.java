@@ -125,7 +125,11 @@ public final class TemplateCompiler {
     private boolean visitJdk(Object object, Step step) {
         Content content = JdkContainers.contentOf(object);
         if (content == null) {
-            defineClone(step, object, cloner(object));
+            UnaryOperator<Object> cloner = cloner(object);
+            if (cloner == null) {
+                throw new NotCopyableException();
+            }
+            defineClone(step, object, cloner);
             return false;
         }
         if (content.kind() == Kind.UNMODIFIABLE_VIEW && holdsOnlyImmutables(requireNonNull(content.parts()[0]))) {
@@ -159,9 +163,9 @@ public final class TemplateCompiler {
         return true;
     }
 
-    /** Returns the copy function for a mutable JDK value that holds no other object. */
+    /** Returns the copy function for a mutable JDK value that holds no other object; null for any other JDK class. */
     @SuppressWarnings("JavaUtilDate") // applications use Date
-    private static UnaryOperator<Object> cloner(Object object) {
+    static @Nullable UnaryOperator<Object> cloner(Object object) {
         if (object instanceof Date) {
             return date -> ((Date) date).clone();
         } else if (object instanceof GregorianCalendar) {
@@ -178,7 +182,7 @@ public final class TemplateCompiler {
                 return copy;
             };
         }
-        throw new NotCopyableException();
+        return null;
     }
 
     /** Like {@link #visitJdk}, for non-JDK classes. */
@@ -236,7 +240,7 @@ public final class TemplateCompiler {
         return true;
     }
 
-    private static @Nullable Object[] elementsAndComparator(Object container) {
+    static @Nullable Object[] elementsAndComparator(Object container) {
         List<@Nullable Object> parts = new ArrayList<>();
         if (container instanceof Map<?, ?> map) {
             parts.addAll(map.keySet());

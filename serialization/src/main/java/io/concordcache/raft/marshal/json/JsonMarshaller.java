@@ -2,6 +2,7 @@ package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.BuiltInCodec;
+import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.LossDetector;
@@ -132,13 +133,13 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
     }
 
     @Override
-    public @Nullable String findLoss(Object value) {
+    public CheckedEncoding marshalChecked(Object value) {
         if (isLeftToStandard(value)) {
-            return LossDetector.findLoss(standard, value);
+            return LossDetector.marshalChecked(standard, value);
         }
         List<String> losses = new ArrayList<>();
-        var unused = encode(value, losses::add);
-        return losses.isEmpty() ? null : losses.get(0);
+        byte[] bytes = encode(value, losses::add);
+        return new CheckedEncoding(bytes, losses.isEmpty() ? null : losses.get(0));
     }
 
     private byte[] encode(Object value, Consumer<String> onLoss) {
