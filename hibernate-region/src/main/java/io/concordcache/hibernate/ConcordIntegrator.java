@@ -7,6 +7,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
+import io.concordcache.hibernate.event.NestedRefreshListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
@@ -72,6 +73,7 @@ public final class ConcordIntegrator implements Integrator {
         RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
         events.prependListeners(EventType.POST_LOAD, snapshots);
         events.prependListeners(EventType.POST_INSERT, snapshots);
+        events.prependListeners(EventType.REFRESH, new NestedRefreshListener());
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());
         boolean hasNaturalIds =

@@ -11,7 +11,10 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import java.lang.reflect.Field;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -21,7 +24,11 @@ import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.internal.DefaultPersistEventListener;
+import org.hibernate.event.service.spi.EventListenerGroup;
+import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PersistEvent;
+import org.hibernate.event.spi.PersistEventListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -117,10 +124,7 @@ class SessionStateTest {
 
     @Test
     void aDuplicateIsNoHitAfterTheApplicationHasReplacedTheListeners() {
-        factory.unwrap(SessionFactoryImplementor.class)
-                .getEventEngine()
-                .getListenerRegistry()
-                .setListeners(EventType.PERSIST, new DefaultPersistEventListener());
+        listeners().setListeners(EventType.PERSIST, new DefaultPersistEventListener());
         assertFailsInTheDatabase(session -> session.persist(new Item(1, "new")));
     }
 
@@ -135,5 +139,57 @@ class SessionStateTest {
                     session.persist(shelf);
                 }));
         assertThat(statements).isOne();
+    }
+
+    @Test
+    void aDuplicateIsNoHitAfterAListenerHasPersistedAnotherEntity() {
+        EventListenerGroup<PersistEventListener> group = listeners().getEventListenerGroup(EventType.PERSIST);
+        List<PersistEventListener> registered = new ArrayList<>();
+        group.fireEventOnEachListener(registered, (each, all) -> all.add(each));
+        registered.add(1, new DefaultPersistEventListener() {
+            @Override
+            public void onPersist(PersistEvent event) {
+                if (((Item) event.getObject()).id == 1) {
+                    event.getSession().persist(new Item(2, "audit"));
+                }
+            }
+        });
+        group.clearListeners();
+        registered.forEach(group::appendListener);
+
+        assertFailsInTheDatabase(session -> session.persist(new Item(1, "new")));
+    }
+
+    @Test
+    void workWithinALoadOfAChildSessionExposesTheConnection() {
+        listeners()
+                .appendListeners(
+                        EventType.POST_LOAD, event -> event.getSession().doWork(Connection::getAutoCommit));
+        factory.inTransaction(session -> {
+            try (Session child = session.sessionWithOptions().connection().openSession()) {
+                child.find(Shelf.class, 0L);
+            }
+            assertThat(stateOf(session).connection().isExposed()).isTrue();
+        });
+    }
+
+    @Test
+    void aRefreshWithinAFlushEvictsAlsoAfterARollback() {
+        factory.inSession(session -> {
+            session.beginTransaction();
+            Item item = session.find(Item.class, 1L);
+            listeners().appendListeners(EventType.PRE_UPDATE, event -> {
+                session.refresh(item);
+                return false;
+            });
+            session.find(Shelf.class, 0L).other = item;
+            session.flush();
+            session.getTransaction().rollback();
+        });
+        assertThat(factory.getCache().contains(Item.class, 1L)).isFalse();
+    }
+
+    private EventListenerRegistry listeners() {
+        return factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
     }
 }

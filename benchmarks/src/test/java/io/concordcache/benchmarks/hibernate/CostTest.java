@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.concordcache.hibernate.overhead.Cost;
-import io.concordcache.hibernate.overhead.CostMeter;
 import io.concordcache.hibernate.overhead.CostTable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +18,7 @@ class CostTest {
 
     @BeforeAll
     static void measure() throws Exception {
-        costs = CostMeter.fork(CostProgram.class, Path.of("target", "costs"));
+        costs = CostTable.measure(CostProgram.class, Cost::exceeds);
     }
 
     @Test

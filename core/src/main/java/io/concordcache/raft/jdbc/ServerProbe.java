@@ -7,6 +7,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -20,6 +22,17 @@ final class ServerProbe {
 
     /** After this many failures in a row, the server is taken not to support the query. */
     private static final int MAX_FAILURES = 3;
+
+    /** A missing method costs an exception, and without a pool each transaction has a new connection. A list pins no class of this library. */
+    private static final ClassValue<List<@Nullable Method>> DRIVER_METHODS = new ClassValue<>() {
+        @Override
+        protected List<@Nullable Method> computeValue(Class<?> driver) {
+            return Arrays.<@Nullable Method>asList(
+                    method(driver, "getParameterStatus", String.class),
+                    method(driver, "getTransactionState"),
+                    method(driver, "isReadOnly", boolean.class));
+        }
+    };
 
     /** The id is null if the server has not answered. */
     record Server(@Nullable String id, boolean reportsReplica) {
@@ -48,9 +61,10 @@ final class ServerProbe {
         DatabaseMetaData metaData = driver.getMetaData();
         product = String.valueOf(metaData.getDatabaseProductName()).toLowerCase(Locale.ROOT);
         address = addressOf(metaData);
-        parameterStatus = method(driver, "getParameterStatus", String.class);
-        transactionState = method(driver, "getTransactionState");
-        localReadOnly = method(driver, "isReadOnly", boolean.class);
+        List<@Nullable Method> methods = DRIVER_METHODS.get(driver.getClass());
+        parameterStatus = methods.get(0);
+        transactionState = methods.get(1);
+        localReadOnly = methods.get(2);
     }
 
     private static String addressOf(DatabaseMetaData metaData) {
@@ -61,9 +75,9 @@ final class ServerProbe {
         }
     }
 
-    private static @Nullable Method method(Connection driver, String name, Class<?>... parameters) {
+    private static @Nullable Method method(Class<?> driver, String name, Class<?>... parameters) {
         try {
-            Method method = driver.getClass().getMethod(name, parameters);
+            Method method = driver.getMethod(name, parameters);
             return method.trySetAccessible() ? method : null;
         } catch (NoSuchMethodException e) {
             return null;

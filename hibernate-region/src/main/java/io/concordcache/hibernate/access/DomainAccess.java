@@ -456,7 +456,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     @Override
     public final void remove(SharedSessionContractImplementor session, Object key) {
         lock(session, key); // usually already locked
-        if (!session.getPersistenceContextInternal().isFlushing()) { // a refresh
+        if (TransactionSync.of(session).reads().mayBeRefreshing()) {
             evictOnRollback(session, key);
         }
     }

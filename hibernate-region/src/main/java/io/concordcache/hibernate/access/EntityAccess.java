@@ -90,7 +90,12 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         if (rowVersion == RowVersions.NONE) {
             return super.store(load, key, value, version);
         }
-        int order = compareWithCached(load.session(), key, rowVersion);
+        Object peeked = region().reader().peek(key.bytes(), tag());
+        boolean differs = compare(rowVersion, key, peeked) != 0;
+        if (peeked != null && !differs && load.isMinimal()) {
+            return false;
+        }
+        int order = differs ? compareWithCached(load.session(), key, rowVersion) : 0;
         HitSampler sampler = context().sampler();
         if (order != 0 && sampler != null) {
             sampler.beforeHealing(load.session());
@@ -139,8 +144,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     /** Compares a loaded row's version with that of the entry. Returns 0 if this node has none, and the store then compares them. */
     private int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
         Bytes bytes = key.bytes();
-        if (compare(rowVersion, key, region().reader().peek(bytes, tag())) == 0
-                || TransactionSync.of(session).pending().cover(handle(), bytes)) {
+        if (TransactionSync.of(session).pending().cover(handle(), bytes)) {
             return 0;
         }
         // A peek may be stale, but is all that is known if the read times out.

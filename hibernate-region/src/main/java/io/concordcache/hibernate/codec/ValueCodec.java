@@ -287,7 +287,7 @@ public final class ValueCodec {
             throw new MarshalException("corrupt data: the number of attributes does not match " + subclass);
         }
         Map<String, @Nullable Object> structured = new HashMap<>(2 * (names.length + 2));
-        structured.put(StructuredCacheEntry.SUBCLASS_KEY, subclass);
+        structured.put(StructuredCacheEntry.SUBCLASS_KEY, persister.getEntityName()); // the shared instance
         structured.put(StructuredCacheEntry.VERSION_KEY, version);
         for (int i = 0; i < names.length; i++) {
             structured.put(names[i], values[i]);

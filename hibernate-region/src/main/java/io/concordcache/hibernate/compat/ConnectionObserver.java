@@ -8,6 +8,8 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.internal.LogicalConnectionProvidedImpl;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.service.ServiceRegistry;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 
 /** Reports who takes a session's JDBC connection. The connection itself is not wrapped, because applications cast it to their driver's class. */
 public final class ConnectionObserver {
@@ -20,7 +22,7 @@ public final class ConnectionObserver {
     private final Listener listener;
 
     public ConnectionObserver(ServiceRegistry services, SpringIsolation spring, Listener listener) {
-        this.environment = new ConnectionUserFinder.Environment(new SpringConnections(services), spring);
+        this.environment = new ConnectionUserFinder.Environment(() -> new SpringConnections(services), spring);
         this.listener = listener;
     }
 
@@ -44,8 +46,7 @@ public final class ConnectionObserver {
         if (!(target instanceof ObservedConnection)) {
             ConnectionUserFinder users = new ConnectionUserFinder(session, environment);
             session.getEventListenerManager().addListener(users);
-            Members.set(
-                    Coupling.LOGICAL_CONNECTION.member(),
+            SessionHandles.setLogicalConnection(
                     jdbc,
                     new ObservedConnection(
                             target, users, (connection, user) -> listener.onUse(session, connection, user)));
@@ -59,9 +60,10 @@ public final class ConnectionObserver {
         }
     }
 
-    static void beforeSelect(SharedSessionContractImplementor session) {
+    static void beforeSelect(JdbcOperationQuery select, ExecutionContext execution) {
+        SharedSessionContractImplementor session = execution.getSession();
         if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
-            observed.users.beforeSelect();
+            observed.users.beforeSelect(session, GeneratedSelect.isLoader(select, execution));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat;
 
+import java.util.function.Supplier;
 import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -15,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionUserFinder implements SessionEventListener {
     /** What is known for all sessions of a factory. Thread-safe. */
     static final class Environment {
-        private final SpringConnections connections;
+        private final Supplier<SpringConnections> newConnections;
         private final SpringIsolation transaction;
 
         /** These are learned from the stack. Only some versions of Hibernate take the connection when a select begins. */
         private volatile boolean selectTakesConnection;
 
         private volatile boolean hasSpringBegun;
-        private volatile boolean hasSpringBorrowed;
+        private volatile @Nullable SpringConnections connections;
 
-        Environment(SpringConnections connections, SpringIsolation transaction) {
-            this.connections = connections;
+        Environment(Supplier<SpringConnections> newConnections, SpringIsolation transaction) {
+            this.newConnections = newConnections;
             this.transaction = transaction;
         }
     }
@@ -35,7 +36,7 @@ final class ConnectionUserFinder implements SessionEventListener {
         UNKNOWN,
         SELECT,
         STATEMENT,
-        /** The parameters of a select. An array is created by the connection. */
+        /** The keys of a loader, for which the connection may create an array. A query's parameters can run the application's code. */
         BINDING,
         SPRING_BEGIN,
         SPRING_RESET
@@ -44,7 +45,7 @@ final class ConnectionUserFinder implements SessionEventListener {
     private final SharedSessionContractImplementor session;
     private final Environment environment;
     private Next next = Next.UNKNOWN;
-    private boolean isSelectUnprepared;
+    private boolean isLoaderUnprepared;
     private boolean isResetDue;
 
     /** Whether the session has done nothing since it was opened, or since its last transaction. */
@@ -75,7 +76,8 @@ final class ConnectionUserFinder implements SessionEventListener {
         if (next == Next.SELECT && environment.selectTakesConnection) {
             return ConnectionUser.NO_STATEMENT;
         }
-        if (environment.hasSpringBorrowed && environment.connections.isBorrowing()) {
+        SpringConnections spring = environment.connections;
+        if (spring != null && spring.isBorrowing()) {
             return ConnectionUser.SPRING_JDBC;
         }
         if (next == Next.SPRING_BEGIN && session instanceof EventSource && !session.isTransactionInProgress()) {
@@ -99,7 +101,11 @@ final class ConnectionUserFinder implements SessionEventListener {
         ConnectionUser user = Callers.connectionUser();
         switch (user) {
             case SPRING_BEGIN -> environment.hasSpringBegun = true;
-            case SPRING_JDBC -> environment.hasSpringBorrowed = true;
+            case SPRING_JDBC -> {
+                if (environment.connections == null) {
+                    environment.connections = environment.newConnections.get();
+                }
+            }
             case NO_STATEMENT -> {
                 if (next == Next.SELECT) {
                     environment.selectTakesConnection = true;
@@ -126,13 +132,14 @@ final class ConnectionUserFinder implements SessionEventListener {
     /** Notes an operation that may not need the connection. */
     void onOperation() {
         next = Next.UNKNOWN;
-        isSelectUnprepared = false;
+        isLoaderUnprepared = false;
         isIdle = false;
     }
 
-    void beforeSelect() {
+    /** A child session does not tell this one when its statement executes. */
+    void beforeSelect(SharedSessionContractImplementor selecting, boolean isLoader) {
         next = Next.SELECT;
-        isSelectUnprepared = true;
+        isLoaderUnprepared = isLoader && selecting == session;
         isIdle = false;
     }
 
@@ -143,8 +150,8 @@ final class ConnectionUserFinder implements SessionEventListener {
 
     @Override
     public void jdbcPrepareStatementEnd() {
-        next = isSelectUnprepared ? Next.BINDING : Next.UNKNOWN;
-        isSelectUnprepared = false;
+        next = isLoaderUnprepared ? Next.BINDING : Next.UNKNOWN;
+        isLoaderUnprepared = false;
     }
 
     @Override

@@ -26,10 +26,8 @@ public final class FailureObserver implements ExceptionConverter {
             SharedSessionContractImplementor session,
             Consumer<Throwable> listener,
             Consumer<Throwable> commitListener) {
-        Members.set(
-                Coupling.EXCEPTION_CONVERTER.member(),
-                session,
-                new FailureObserver(session.getExceptionConverter(), listener, commitListener));
+        SessionHandles.setExceptionConverter(
+                session, new FailureObserver(session.getExceptionConverter(), listener, commitListener));
     }
 
     @Override

@@ -28,26 +28,30 @@ public final class PersistObserver implements PersistEventListener {
     public static void install(
             SessionFactoryImplementor factory, BiConsumer<SharedSessionContractImplementor, Object> listener) {
         for (EventType<PersistEventListener> type : EVENTS) {
-            if (!isFirst(factory, type)) {
+            if (listeners(factory, type).stream().noneMatch(PersistObserver.class::isInstance)) {
                 group(factory, type).prependListener(new PersistObserver(listener));
             }
         }
     }
 
-    /** Returns whether Hibernate is checking an argument that has not been announced, because the application has since changed the listeners. */
+    /** Returns whether Hibernate is checking an argument that may not be the announced one, because the application's listener precedes Hibernate's or has replaced this one. */
     public static boolean isUnannounced(SessionFactoryImplementor factory) {
         for (EventType<PersistEventListener> type : EVENTS) {
-            if (!isFirst(factory, type)) {
+            List<PersistEventListener> all = listeners(factory, type);
+            if (all.size() < 2
+                    || !(all.get(0) instanceof PersistObserver)
+                    || !all.get(1).getClass().getName().startsWith("org.hibernate.")) {
                 return Callers.isPersist();
             }
         }
         return false;
     }
 
-    private static boolean isFirst(SessionFactoryImplementor factory, EventType<PersistEventListener> type) {
+    private static List<PersistEventListener> listeners(
+            SessionFactoryImplementor factory, EventType<PersistEventListener> type) {
         List<PersistEventListener> registered = new ArrayList<>(2);
         group(factory, type).fireEventOnEachListener(registered, (each, all) -> all.add(each));
-        return !registered.isEmpty() && registered.get(0) instanceof PersistObserver;
+        return registered;
     }
 
     private static EventListenerGroup<PersistEventListener> group(

@@ -198,7 +198,7 @@ public final class ServiceDecorators {
                     }
                     Runnable after = listener.beforeStatement(context, statement);
                     if (invocation.method().getDeclaringClass() == JdbcSelectExecutor.class) {
-                        ConnectionObserver.beforeSelect(context.getSession());
+                        ConnectionObserver.beforeSelect(statement, context);
                     }
                     Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {

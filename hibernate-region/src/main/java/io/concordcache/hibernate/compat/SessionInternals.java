@@ -57,8 +57,7 @@ public final class SessionInternals {
 
     /** Returns whether the session reads {@code @Temporal} and {@code @Audited} data as of another time. */
     public static boolean readsHistory(SharedSessionContractImplementor session) {
-        return Coupling.TEMPORAL_IDENTIFIER.exists()
-                && Coupling.TEMPORAL_IDENTIFIER.getOrNull(session.getLoadQueryInfluencers()) != null;
+        return SessionHandles.temporalIdentifier(session.getLoadQueryInfluencers()) != null;
     }
 
     /** Returns whether the session reads and writes times differently from the others of its factory. */
@@ -121,9 +120,13 @@ public final class SessionInternals {
 
     /** Returns false once the database has ended the transaction, and Hibernate reports that. */
     public static boolean isBeforeCompletion(SharedSessionContractImplementor session) {
-        TransactionStatus status = session.getTransactionCoordinator()
-                .getTransactionDriverControl()
-                .getStatus();
-        return status == TransactionStatus.ACTIVE || status == TransactionStatus.MARKED_ROLLBACK;
+        try {
+            TransactionStatus status = session.getTransactionCoordinator()
+                    .getTransactionDriverControl()
+                    .getStatus();
+            return status == TransactionStatus.ACTIVE || status == TransactionStatus.MARKED_ROLLBACK;
+        } catch (RuntimeException e) {
+            return true; // JTA does not know the status
+        }
     }
 }

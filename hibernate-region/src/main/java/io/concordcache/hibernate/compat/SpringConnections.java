@@ -21,7 +21,11 @@ public final class SpringConnections {
         }
 
         boolean isBorrowing(Object holder) {
-            return Members.get(lentConnection, holder) == null && Boolean.TRUE.equals(Members.get(isOpen, holder));
+            Object source = Members.get(handle, holder);
+            return source != null
+                    && SpringCoupling.isOrmClass(source.getClass().getName())
+                    && Members.get(lentConnection, holder) == null
+                    && Boolean.TRUE.equals(Members.get(isOpen, holder));
         }
 
         Object lastUse(Object holder) {
@@ -51,10 +55,17 @@ public final class SpringConnections {
 
     public SpringConnections(ServiceRegistry services) {
         access = find(services.requireService(ClassLoaderService.class));
-        ConnectionProvider provider = services.getService(ConnectionProvider.class);
-        dataSource = provider != null && provider.isUnwrappableAs(DataSource.class)
-                ? provider.unwrap(DataSource.class)
-                : null;
+        dataSource = dataSourceOf(services.getService(ConnectionProvider.class));
+    }
+
+    private static @Nullable DataSource dataSourceOf(@Nullable ConnectionProvider provider) {
+        try {
+            return provider != null && provider.isUnwrappableAs(DataSource.class)
+                    ? provider.unwrap(DataSource.class)
+                    : null;
+        } catch (RuntimeException e) {
+            return null; // an application's provider may not support unwrapping
+        }
     }
 
     private static @Nullable Access find(ClassLoaderService classes) {

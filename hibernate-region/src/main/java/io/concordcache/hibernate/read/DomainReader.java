@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.FetchPlans;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.RegionReads;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.MissReason;
@@ -40,7 +41,7 @@ public final class DomainReader {
             role.counters().miss(bypass);
             return null;
         }
-        if (isNaturalId(key) && isSkippedCheck(region, session, key.bytes())) {
+        if (isNaturalId(key) && isSkippedCheck(role, session, key)) {
             return null;
         }
         boolean isLocal = region.prepareRead(key.bytes());
@@ -87,11 +88,31 @@ public final class DomainReader {
     }
 
     /** Hibernate checks the natural id of each entity that it loads, only to avoid a put. That is not worth waiting for. */
-    private static boolean isSkippedCheck(BaseRegion region, SharedSessionContractImplementor session, Bytes key) {
+    private static boolean isSkippedCheck(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        BaseRegion region = role.region();
         return TransactionSync.of(session).reads().query() != null
-                ? region.writer().isPending(key) || !region.reader().isLocal(key)
-                : !region.reader().isLocal(key)
-                        && (TransactionSync.of(session).reads().isLoading() || Callers.isNaturalIdCheck());
+                ? region.writer().isPending(key.bytes()) || !region.reader().isLocal(key.bytes())
+                : !region.reader().isLocal(key.bytes())
+                        && (isOfLoadedEntity(role, session, key) || Callers.isNaturalIdCheck());
+    }
+
+    /** An application's lookup does not reach the cache if the session has resolved its natural id. */
+    private static boolean isOfLoadedEntity(
+            CachedRole role, SharedSessionContractImplementor session, RegionKey naturalId) {
+        SessionReads.Load load = TransactionSync.of(session).reads().load();
+        if (load == null) {
+            return false;
+        }
+        EntityPersister entity = session.getFactory()
+                .getMappingMetamodel()
+                .getEntityDescriptor(load.event().getEntityClassName());
+        return entity.getNaturalIdCacheAccessStrategy() instanceof CachedRole own
+                && own.equals(role)
+                && Objects.deepEquals(
+                        naturalId.id(),
+                        session.getPersistenceContextInternal()
+                                .getNaturalIdResolutions()
+                                .findCachedNaturalIdById(load.event().getEntityId(), entity));
     }
 
     /** Returns the value or the {@link MissReason}. A key that is not worth a round trip is presumed absent. */
@@ -179,7 +200,9 @@ public final class DomainReader {
             prefetchPending(role, session, key);
         }
         int statements = walk.finish();
-        walk.rememberIfComplete();
+        if (key.collection() != null || TransactionSync.of(session).reads().isLoading()) {
+            walk.rememberIfComplete();
+        }
         EntityPersister entity = key.entity();
         return walk.isFree()
                 || (statements <= 1 && new PendingLoads(session, key).isAlone())

@@ -71,7 +71,7 @@ public final class PlannedFind implements SessionReads.Find {
 
     private static void load(LoadEvent event, LoadType type, LoadEventListener loader) {
         SessionReads reads = TransactionSync.of(event.getSession()).reads();
-        LoadType outer = reads.beginLoad(type);
+        SessionReads.Load outer = reads.beginLoad(event, type);
         try {
             loader.onLoad(event, type);
         } finally {
@@ -80,7 +80,7 @@ public final class PlannedFind implements SessionReads.Find {
     }
 
     private void run(SessionReads reads, LoadEventListener loader) {
-        LoadType outer = reads.beginLoad(LoadEventListener.GET);
+        SessionReads.Load outer = reads.beginLoad(root, LoadEventListener.GET);
         reads.setFind(this);
         try {
             loadJoined(loader);

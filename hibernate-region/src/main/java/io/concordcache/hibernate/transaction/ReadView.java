@@ -45,6 +45,9 @@ public final class ReadView {
     private long lastEarlierLoad;
 
     private long firstOwnLoad;
+    /** When Spring seemed to take the connection. If no transaction follows, it was the application, which may have a snapshot since. */
+    private long preparedAt = Long.MAX_VALUE;
+
     private long beganMillis;
     private boolean mayHaveSnapshot;
     private boolean hasQueried;
@@ -92,7 +95,13 @@ public final class ReadView {
         return isImplicit && isolation.mayHaveSnapshot() ? horizon : store.nowAfterOwnUnlocks();
     }
 
+    void onPreparedBySpring() {
+        preparedAt = store.now();
+        isolation.onPreparedBySpring();
+    }
+
     void onJoin(long began) {
+        preparedAt = Long.MAX_VALUE;
         horizon = began;
         if (!isImplicit) {
             markLoads();
@@ -156,8 +165,10 @@ public final class ReadView {
     }
 
     void beginImplicit() {
-        horizon = store.now();
-        markLoads();
+        horizon = Math.min(preparedAt, store.now());
+        if (preparedAt == Long.MAX_VALUE) {
+            markLoads();
+        }
         mayHaveSnapshot = true;
         hasQueried = false;
         isImplicit = true;

@@ -91,7 +91,7 @@ public final class SessionConnection {
 
     public void onUse(Connection connection, ConnectionUser user) {
         switch (user) {
-            case SPRING_BEGIN -> view.isolation().onPreparedBySpring();
+            case SPRING_BEGIN -> view.onPreparedBySpring();
             case NO_STATEMENT -> {}
             case APPLICATION, SPRING_JDBC -> {
                 beforeStatement(connection);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
@@ -67,6 +68,9 @@ public final class SessionReads {
         }
     }
 
+    /** A load by id in progress. */
+    public record Load(LoadEvent event, LoadEventListener.LoadType type) {}
+
     /** A load of several entities in progress, with the ids that have not been prefetched. */
     public record MultiLoad(EntityPersister entity, List<?> ids) {}
 
@@ -99,10 +103,11 @@ public final class SessionReads {
     private @Nullable Find find;
     private @Nullable Samples samples;
     private @Nullable CollectionOwners owners;
-    private LoadEventListener.@Nullable LoadType loadType;
+    private @Nullable Load load;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
     private boolean hasQueuedLoads;
+    private boolean hasRefreshedInFlush;
 
     /** @param isInTransaction whether a transaction is running whose end will call {@link #reset} */
     SessionReads(
@@ -131,6 +136,7 @@ public final class SessionReads {
         deferredLoads = null;
         collectionCosts = null;
         walked = null;
+        hasRefreshedInFlush = false;
         loads = 0;
     }
 
@@ -201,33 +207,49 @@ public final class SessionReads {
     public Runnable beginMultiLoad(EntityPersister entity, List<?> ids) {
         MultiLoad outer = multiLoad;
         multiLoad = new MultiLoad(entity, ids);
+        ConnectionObserver.onOperation(session);
         return () -> multiLoad = outer;
     }
 
     /** Returns the argument for {@link #endLoad}. */
-    public LoadEventListener.@Nullable LoadType beginLoad(LoadEventListener.LoadType type) {
-        LoadEventListener.LoadType outer = loadType;
-        loadType = type;
+    public @Nullable Load beginLoad(LoadEvent event, LoadEventListener.LoadType type) {
+        Load outer = load;
+        load = new Load(event, type);
         ConnectionObserver.onOperation(session);
         return outer;
     }
 
-    public void endLoad(LoadEventListener.@Nullable LoadType outer) {
-        loadType = outer;
+    public void endLoad(@Nullable Load outer) {
+        load = outer;
+    }
+
+    public @Nullable Load load() {
+        return load;
     }
 
     /** Returns the type of the innermost load by id that is in progress, or null. */
     public LoadEventListener.@Nullable LoadType loadType() {
-        return loadType;
+        return load == null ? null : load.type;
     }
 
     /** Returns whether a query or a load by id is in progress. */
     public boolean isLoading() {
-        return loadType != null || query != null || multiLoad != null;
+        return load != null || query != null || multiLoad != null;
+    }
+
+    public void onRefreshInFlush() {
+        hasRefreshedInFlush = true;
+    }
+
+    /** Returns false if Hibernate removes an entry only because it writes the row. */
+    public boolean mayBeRefreshing() {
+        return hasRefreshedInFlush || !session.getPersistenceContextInternal().isFlushing();
     }
 
     public void setPersisted(Object instance) {
-        persisted = instance;
+        if (!session.getPersistenceContextInternal().isEntryFor(instance)) {
+            persisted = instance;
+        }
     }
 
     /** Returns true once, if a lookup outside any load is for the last argument of {@code persist}. */

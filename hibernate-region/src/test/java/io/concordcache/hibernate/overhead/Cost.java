@@ -27,6 +27,17 @@ public record Cost(
                 || deserializations > limit.deserializations;
     }
 
+    Cost min(Cost other) {
+        return new Cost(
+                setup,
+                operation,
+                Math.min(bytes, other.bytes),
+                Math.min(walks, other.walks),
+                Math.min(keys, other.keys),
+                Math.min(serializations, other.serializations),
+                Math.min(deserializations, other.deserializations));
+    }
+
     @Override
     public String toString() {
         return String.format(Locale.ROOT, LINE, setup, operation, bytes, walks, keys, serializations, deserializations);

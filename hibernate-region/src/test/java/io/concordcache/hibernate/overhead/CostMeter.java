@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 
 /**
  * Measures operations in a JVM of their own. It has no C2, whose escape analysis would make allocation depend on what has been compiled. A cost is the median of
- * many runs, so a pause or an expired lease does not change it.
+ * many runs, so occasional work does not change it.
  */
 public final class CostMeter {
     private static final int WARM_UP_RUNS = 40;
@@ -33,8 +33,7 @@ public final class CostMeter {
     private CostMeter() {}
 
     /** Runs a program, and returns what it has measured. Its log in the directory shows each stack walk. */
-    public static List<Cost> fork(Class<? extends Program> program, Path directory)
-            throws IOException, InterruptedException {
+    static List<Cost> fork(Class<? extends Program> program, Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
         Path results = directory.resolve("costs.txt");
         Path log = directory.resolve("output.log");
@@ -64,6 +63,10 @@ public final class CostMeter {
     }
 
     public static void main(String[] arguments) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            System.exit(1);
+        });
         CostMeter meter = new CostMeter();
         Class.forName(arguments[0])
                 .asSubclass(Program.class)
@@ -71,6 +74,7 @@ public final class CostMeter {
                 .newInstance()
                 .run(meter);
         Files.write(Path.of(arguments[1]), meter.rows);
+        System.exit(0);
     }
 
     /** @param action receives the number of its run, from 0 */

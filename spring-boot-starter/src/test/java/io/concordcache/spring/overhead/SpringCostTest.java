@@ -3,10 +3,8 @@ package io.concordcache.spring.overhead;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.overhead.Cost;
-import io.concordcache.hibernate.overhead.CostMeter;
 import io.concordcache.hibernate.overhead.CostTable;
 import io.concordcache.spring.Boot;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class SpringCostTest {
     @Test
     void noCostHasRisen() throws Exception {
-        List<Cost> costs = CostMeter.fork(SpringCostProgram.class, Path.of("target", "costs"));
+        List<Cost> costs = CostTable.measure(
+                SpringCostProgram.class, Boot.is4() ? Cost::exceeds : (cost, row) -> cost.walks() > row.walks());
         if (Boot.is4()) {
             CostTable.check(costs);
         }
