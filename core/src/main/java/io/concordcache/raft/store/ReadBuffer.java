@@ -32,6 +32,7 @@ public final class ReadBuffer {
 
     private final Stripe[] stripes = new Stripe[STRIPES];
     private final Runnable many;
+    private volatile boolean discarded;
 
     /** Creates a buffer that calls {@code many}, on a reader's thread, after every {@link #MANY} keys on a stripe. */
     public ReadBuffer(Runnable many) {
@@ -50,6 +51,15 @@ public final class ReadBuffer {
         if ((at & (MANY - 1)) == MANY - 1) {
             many.run();
         }
+    }
+
+    /** Marks this buffer as no longer drained, so that readers that hold it look up its successor. */
+    public void discard() {
+        discarded = true;
+    }
+
+    public boolean isDiscarded() {
+        return discarded;
     }
 
     /**

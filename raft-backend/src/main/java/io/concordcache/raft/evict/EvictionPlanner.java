@@ -76,13 +76,52 @@ public final class EvictionPlanner {
 
     /** Records a local read. */
     public void recordRead(long cacheId, Bytes key, Supplier<CacheState> state) {
+        ReadBuffer buffer = readBuffer(cacheId, state);
+        if (buffer != null) {
+            buffer.add(key);
+        }
+    }
+
+    /** Returns a recorder for repeated reads of one cache. It need not be closed. */
+    public ReadRecorder recorder(long cacheId) {
+        return new ReadRecorder(cacheId);
+    }
+
+    /** Records reads as {@link #recordRead} does, without a lookup or an allocation for each. Thread-safe. */
+    public final class ReadRecorder {
+        private final long cacheId;
+        private volatile @Nullable ReadBuffer buffer;
+
+        private ReadRecorder(long cacheId) {
+            this.cacheId = cacheId;
+        }
+
+        public void record(Bytes key, Supplier<CacheState> state) {
+            ReadBuffer known = buffer;
+            if (known == null || known.isDiscarded()) {
+                known = readBuffer(cacheId, state);
+                buffer = known;
+            }
+            if (known != null) {
+                known.add(key);
+            }
+        }
+    }
+
+    /** Returns null for an unbounded cache. */
+    private @Nullable ReadBuffer readBuffer(long cacheId, Supplier<CacheState> state) {
         Optional<ReadBuffer> known = reads.get(cacheId);
         if (known == null) {
             known = reads.computeIfAbsent(
                     cacheId, id -> bounded(id, state.get()).map(info -> new ReadBuffer(manyReads)));
         }
-        if (known.isPresent()) {
-            known.get().add(key);
+        return known.orElse(null);
+    }
+
+    private void discardReads(long cacheId) {
+        Optional<ReadBuffer> removed = reads.remove(cacheId);
+        if (removed != null) {
+            removed.ifPresent(ReadBuffer::discard);
         }
     }
 
@@ -102,7 +141,11 @@ public final class EvictionPlanner {
             readsAmended = amended;
             reads.values().removeIf(Optional::isEmpty);
         }
-        reads.keySet().removeIf(cacheId -> !state.exists(cacheId));
+        for (long cacheId : reads.keySet()) {
+            if (!state.exists(cacheId)) {
+                discardReads(cacheId);
+            }
+        }
         Map<Long, List<Bytes>> taken = new TreeMap<>();
         synchronized (draining) {
             int left = room;
@@ -143,7 +186,7 @@ public final class EvictionPlanner {
             }
             if (change.kind() == Change.Kind.DESTROYED) {
                 policies.remove(change.cacheId());
-                reads.remove(change.cacheId());
+                discardReads(change.cacheId());
                 continue;
             }
             EvictionPolicy policy = policy(change.cacheId(), state);

@@ -273,6 +273,22 @@ class EvictionPlannerTest {
         assertThat(evictions.drainReads(1000, machine.state())).isEmpty();
     }
 
+    /** A member that replays its log after a restart has a state without the cache for a while. */
+    @Test
+    void aRecorderOutlivesAStateWithoutItsCache() {
+        long cache = create("bounded", 50, CacheDefinition.UNBOUNDED);
+        EvictionPlanner.ReadRecorder recorder = evictions.recorder(cache);
+        recorder.record(key(1), machine::state);
+        assertThat(evictions.drainReads(1000, new CacheMachine(CommandCodec::decodeCommand).state()))
+                .isEmpty();
+
+        recorder.record(key(2), machine::state);
+        evictions.recordRead(cache, key(3), machine::state);
+        recorder.record(key(4), machine::state);
+        assertThat(evictions.drainReads(1000, machine.state()))
+                .isEqualTo(Map.of(cache, List.of(key(2), key(3), key(4))));
+    }
+
     /** When the byte limit is reached later, the hot entries stay. */
     @Test
     void largeEntriesEvictTheLeastUsefulOnes() {

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -20,6 +21,7 @@ import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
@@ -102,9 +104,14 @@ class HitRatioIT {
     private static double inTurn(int[] requests, int bound, List<? extends CacheStore> stores) {
         long cache = create(stores.get(0), "bound " + bound, bound);
         int hits = 0;
+        List<EntryReader> readers =
+                stores.stream().map(store -> store.reader(cache, null)).toList();
         for (int i = 0; i < requests.length; i++) {
-            hits += isHit(cache, stores.get(i % stores.size()), requests[i]) ? 1 : 0;
+            int turn = i % stores.size();
+            Bytes key = key(requests[i]);
+            hits += isHit(cache, stores.get(turn), key, readers.get(turn).get(key, ReadLevel.LINEARIZABLE)) ? 1 : 0;
         }
+        readers.forEach(EntryReader::close);
         return 100.0 * hits / requests.length;
     }
 
@@ -162,6 +169,29 @@ class HitRatioIT {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void recordingAHitAllocatesNoObject() {
+        int hits = 100_000;
+        Bytes key = key(1);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
+            long cache = create(store, "bounded", BOUND);
+            assertThat(isHit(cache, store, 1)).isFalse();
+            try (EntryReader reader = store.reader(cache, null)) {
+                long revision = reader.revision(key);
+                int found = 0;
+                long before = threads.getCurrentThreadAllocatedBytes();
+                for (int i = 0; i < hits; i++) {
+                    found += reader.isAt(key, revision, Expiry.NEVER, ReadLevel.LINEARIZABLE) ? 1 : 0;
+                }
+                long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+                assertThat(found).isEqualTo(hits);
+                // Scheduling a report allocates a little; the smallest object has 8 bytes.
+                assertThat(allocated / hits).as("bytes per hit").isLessThan(8);
+            }
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.evict.EvictionPlanner;
+import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
@@ -107,6 +108,20 @@ public final class Evictor {
     /** Records a local read; cheap for the reader. */
     public void recordAccess(long cacheId, Bytes key) {
         evictions.recordRead(cacheId, key, state);
+        ensureReport();
+    }
+
+    /** Records a local read with the cache's {@link #recorder}, which is cheaper for repeated reads. */
+    public void recordAccess(ReadRecorder recorder, Bytes key) {
+        recorder.record(key, state);
+        ensureReport();
+    }
+
+    public ReadRecorder recorder(long cacheId) {
+        return evictions.recorder(cacheId);
+    }
+
+    private void ensureReport() {
         if (!reportScheduled.get()) {
             scheduleReport();
         }

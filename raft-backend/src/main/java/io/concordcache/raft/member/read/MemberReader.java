@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
@@ -24,6 +25,7 @@ public final class MemberReader implements EntryReader {
     private final long cacheId;
     private final boolean singleNode;
     private final Evictor evictor;
+    private final ReadRecorder recorder;
     private volatile @Nullable Source source;
     private long lastBase;
 
@@ -38,6 +40,7 @@ public final class MemberReader implements EntryReader {
         this.cacheId = cacheId;
         this.singleNode = singleNode;
         this.evictor = evictor;
+        this.recorder = evictor.recorder(cacheId);
     }
 
     @Override
@@ -128,7 +131,7 @@ public final class MemberReader implements EntryReader {
     private void recordAccess(Bytes key) {
         Source known = source;
         if (known == null || known.reader.isBounded()) {
-            evictor.recordAccess(cacheId, key);
+            evictor.recordAccess(recorder, key);
         }
     }
 
