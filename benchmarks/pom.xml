@@ -64,12 +64,10 @@
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>jcache</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.ehcache</groupId>
       <artifactId>ehcache</artifactId>
-      <scope>runtime</scope>
       <exclusions>
         <!-- only needed for XML configuration, which is not used here -->
         <exclusion>
