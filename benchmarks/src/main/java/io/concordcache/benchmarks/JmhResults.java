@@ -2,6 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.jmh.BoundedCaches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ final class JmhResults {
     public static void main(String[] arguments) throws IOException {
         List<Figure> figures = figures(Files.readString(Path.of(arguments[0])));
         List<String> configurations = PEERS.stream()
-                .map(peer -> peer.configuration(JarVersions.find(peer.artifact())))
+                .map(peer ->
+                        peer.title() + " " + JarVersions.find(peer.artifact()) + ": " + BoundedCaches.describe(peer))
                 .toList();
         Files.writeString(
                 Path.of(arguments[1]),

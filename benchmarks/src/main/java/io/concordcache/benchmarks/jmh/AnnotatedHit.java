@@ -1,6 +1,7 @@
 package io.concordcache.benchmarks.jmh;
 
 import io.concordcache.annotations.MethodKey;
+import io.concordcache.benchmarks.SystemUnderTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -11,10 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
-import javax.cache.Caching;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.GeneratedCacheKey;
-import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -33,27 +32,15 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+// A heap that is touched in advance keeps page faults out of the time of a cache that allocates.
+@Fork(
+        value = 3,
+        jvmArgsPrepend = {"-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"})
+@Warmup(iterations = 10, time = 1)
+@Measurement(iterations = 5, time = 400, timeUnit = TimeUnit.MILLISECONDS)
 public class AnnotatedHit {
     private static final int KEYS = 1 << 10;
     private static @Nullable CacheManager current;
-
-    /** The JCache providers under test. */
-    public enum Provider {
-        CONCORD("io.concordcache.jcache.ConcordCachingProvider", true),
-        /** The fastest baseline: a map that returns references. */
-        CAFFEINE_REFERENCE("com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider", false);
-
-        private final String className;
-        private final boolean byValue;
-
-        Provider(String className, boolean byValue) {
-            this.className = className;
-            this.byValue = byValue;
-        }
-    }
 
     /** Produces the cache manager for the annotations. */
     @ApplicationScoped
@@ -85,8 +72,8 @@ public class AnnotatedHit {
         }
     }
 
-    @Param
-    private Provider provider = Provider.CONCORD;
+    @Param({"CONCORD", "CAFFEINE_REFERENCE"})
+    private SystemUnderTest provider = SystemUnderTest.CONCORD;
 
     private final String[] names = new String[KEYS];
     private final MethodKey[] keys = new MethodKey[KEYS];
@@ -97,13 +84,8 @@ public class AnnotatedHit {
     @Setup
     public void start() {
         LogManager.getLogManager().reset();
-        CacheManager manager = Caching.getCachingProvider(provider.className).getCacheManager();
-        current = manager;
-        cache = manager.createCache(
-                "annotated",
-                new MutableConfiguration<GeneratedCacheKey, String>()
-                        .setTypes(GeneratedCacheKey.class, String.class)
-                        .setStoreByValue(provider.byValue));
+        cache = BoundedCaches.create(provider, "annotated", GeneratedCacheKey.class, String.class);
+        current = cache.getCacheManager();
         SeContainer started = SeContainerInitializer.newInstance()
                 .addBeanClasses(Service.class, Caches.class)
                 .initialize();

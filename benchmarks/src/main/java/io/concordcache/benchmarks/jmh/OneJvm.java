@@ -1,19 +1,17 @@
 package io.concordcache.benchmarks.jmh;
 
-import io.concordcache.benchmarks.LeftoverDirectories;
 import io.concordcache.benchmarks.SystemUnderTest;
+import io.concordcache.benchmarks.local.CaffeineSubject;
 import io.concordcache.benchmarks.member.CacheAdapter;
-import io.concordcache.benchmarks.member.NodeAssignment;
-import io.concordcache.benchmarks.member.Subject;
+import io.concordcache.benchmarks.member.JCacheAdapter;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.WorkloadRunner;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -28,15 +26,18 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Compares a single Concord node with durability {@code memory} against single-JVM caches. */
+/** Compares a single Concord node with default settings against single-JVM caches with the same bound. All caches are full. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+// A heap that is touched in advance keeps page faults out of the time of a cache that allocates.
+@Fork(
+        value = 3,
+        jvmArgsPrepend = {"-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"})
+@Warmup(iterations = 10, time = 1)
+@Measurement(iterations = 5, time = 400, timeUnit = TimeUnit.MILLISECONDS)
 public class OneJvm {
-    private static final int KEYS = 10_000;
+    private static final int KEYS = (int) BoundedCaches.MAX_ENTRIES;
     private static final int VALUE_BYTES = 100;
 
     @Param({"CONCORD", "CAFFEINE_NATIVE", "CAFFEINE_REFERENCE", "EHCACHE_REFERENCE", "CACHE2K_REFERENCE"})
@@ -46,8 +47,7 @@ public class OneJvm {
     private ValueType type = ValueType.STRING;
 
     private final String[] keys = new String[KEYS];
-    private @Nullable Subject subject;
-    private @Nullable Path directory;
+    private @Nullable CacheManager manager;
     private @Nullable CacheAdapter opened;
     private Object value = "";
 
@@ -65,27 +65,32 @@ public class OneJvm {
     @Setup
     public void start() throws Exception {
         LogManager.getLogManager().reset();
-        Subject started = system.newSubject();
-        subject = started;
-        Path made = Files.createTempDirectory("concord-jmh-");
-        directory = made;
-        started.start(new NodeAssignment(0, List.of(0), List.of(0), made));
-        CacheAdapter entries = started.open(type);
+        CacheAdapter entries = open();
         opened = entries;
         WorkloadRunner.fill(entries, type, VALUE_BYTES, KEYS);
         for (int i = 0; i < KEYS; i++) {
+            // Reads with another instance of the key, so that no cache can later match a key by identity.
+            Objects.requireNonNull(entries.get(WorkloadRunner.key(i)), "an entry was evicted within the bound");
             keys[i] = WorkloadRunner.key(i);
         }
         value = type.make(new SplittableRandom(1), VALUE_BYTES);
     }
 
-    @TearDown
-    public void end() throws Exception {
-        if (subject != null) {
-            subject.end();
+    private CacheAdapter open() {
+        if (system == SystemUnderTest.CAFFEINE_NATIVE) {
+            return CaffeineSubject.bounded(BoundedCaches.MAX_ENTRIES);
         }
-        if (directory != null) {
-            LeftoverDirectories.delete(directory);
+        // cache2k does not accept array types
+        Class<?> declared = type.javaType().isArray() ? Object.class : type.javaType();
+        Cache<String, ?> cache = BoundedCaches.create(system, type.name(), String.class, declared);
+        manager = cache.getCacheManager();
+        return new JCacheAdapter(cache);
+    }
+
+    @TearDown
+    public void end() {
+        if (manager != null) {
+            manager.close();
         }
     }
 

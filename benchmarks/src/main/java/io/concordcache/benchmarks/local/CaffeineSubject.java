@@ -19,6 +19,11 @@ public final class CaffeineSubject implements Subject {
         return new Adapter(Caffeine.newBuilder().build());
     }
 
+    /** Creates a cache of at most this many entries. */
+    public static CacheAdapter bounded(long maxEntries) {
+        return new Adapter(Caffeine.newBuilder().maximumSize(maxEntries).build());
+    }
+
     private record Adapter(Cache<String, Object> cache) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) {
