@@ -222,7 +222,7 @@ public final class EntryCodec<K, V> {
     @Nullable
     EditDetector editDetector(EncodedValue encoded) {
         if (ImmutableTypes.isLeaf(encoded.value())
-                || valueMarshaller.isImmutable(encoded.value().getClass())) {
+                || ImmutableTypes.contains(encoded.value().getClass())) {
             return EditDetector.IMMUTABLE;
         }
         return hasOwnValueFormat()

@@ -11,11 +11,11 @@ public final class ValueSnapshot {
     private final EncodedValue encoded;
 
     /** Watches the state that {@link #isUnchanged} describes; null if each check must serialize. */
-    private @Nullable EditDetector edits;
+    private @Nullable SoftReference<EditDetector> edits;
 
     private boolean isUnchanged = true;
 
-    /** Soft, because a transaction's memory limit does not count it. */
+    /** Soft, like the detector, because a transaction's memory limit counts neither. */
     private @Nullable SoftReference<ValueTemplate> template;
 
     private boolean mayHaveTemplate = true;
@@ -24,7 +24,12 @@ public final class ValueSnapshot {
     public ValueSnapshot(EntryCodec<Object, Object> codec, Object value) {
         this.codec = codec;
         this.encoded = new EncodedValue(codec, EncodedValue.unwrap(value), codec.value(value), null);
-        this.edits = codec.editDetector(encoded);
+        this.edits = watch();
+    }
+
+    private @Nullable SoftReference<EditDetector> watch() {
+        EditDetector detector = codec.editDetector(encoded);
+        return detector == null ? null : new SoftReference<>(detector);
     }
 
     public EncodedValue encoded() {
@@ -33,9 +38,10 @@ public final class ValueSnapshot {
 
     /** Returns whether the application's object is still serialized as it was. Throws if it can no longer be stored. */
     public boolean isUnchanged() {
-        if (edits == null || !edits.isUntouched()) {
+        EditDetector detector = edits == null ? null : edits.get();
+        if (detector == null || !detector.isUntouched()) {
             isUnchanged = encoded.bytes().equals(codec.value(encoded.value()));
-            edits = edits == null ? null : codec.editDetector(encoded);
+            edits = edits == null ? null : watch();
         }
         return isUnchanged;
     }

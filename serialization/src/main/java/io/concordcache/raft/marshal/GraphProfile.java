@@ -73,6 +73,9 @@ final class GraphProfile {
     /** These write their elements in another order. */
     private static final Set<Class<?>> UNORDERED = classesOf(Set.of(), Set.of(1), Map.of(), Map.of(1, 1));
 
+    private static final Set<Class<?>> IMMUTABLE =
+            classesOf(List.of(), List.of(1), Set.of(), Set.of(1), Map.of(), Map.of(1, 1), Optional.empty());
+
     private static final Set<Class<?>> VIEWS = classesOf(
             Arrays.asList(),
             Collections.unmodifiableCollection(new ArrayList<>()),
@@ -95,10 +98,11 @@ final class GraphProfile {
     private final Set<Class<?>> classes = new HashSet<>();
     private final ViewUnwrapper views = new ViewUnwrapper();
     private int height;
+    private int mutableParts;
     private boolean isComplete = true;
     private boolean hasCycle;
     private boolean isOrderKnown = true;
-    private boolean runsCodeOnRead;
+    private boolean mayFailOnRead;
 
     private GraphProfile() {}
 
@@ -117,9 +121,9 @@ final class GraphProfile {
         return isComplete && (isOrderKnown || !hasCycle) && height + LEAF_LEVELS <= limit.written();
     }
 
-    /** Returns whether the value has no cycle, no serialization hook, and only simple keys in its sets and maps. */
+    /** Returns whether the value has no cycle, shared collection or serialization hook, only simple keys in its sets and maps, and only immutable records. */
     boolean isPlainData() {
-        return isComplete && !hasCycle && !runsCodeOnRead;
+        return isComplete && !hasCycle && !mayFailOnRead;
     }
 
     /** Returns the application's classes in the value. */
@@ -137,6 +141,11 @@ final class GraphProfile {
         if (!isJdk) {
             classes.add(type);
         }
+        if (!(object instanceof Record || ImmutableTypes.isLeaf(object) || IMMUTABLE.contains(type))) {
+            mutableParts++;
+        }
+        // The reader may lack the class that one of these names.
+        mayFailOnRead |= object instanceof Class || object instanceof EnumSet || object instanceof EnumMap;
         if (object instanceof Enum || (isJdk && hasNoParts(object))) {
             return 0;
         }
@@ -149,6 +158,7 @@ final class GraphProfile {
         Integer known = heights.get(object);
         if (known != null) {
             hasCycle |= known == IN_PROGRESS;
+            mayFailOnRead |= GraphExpansionLimit.elementsIn(object) > 0; // a reader counts each occurrence
             return Math.max(0, known);
         }
         heights.put(object, IN_PROGRESS);
@@ -176,11 +186,14 @@ final class GraphProfile {
         if (layout.isOpaque() || layout.hasWriteHook() || !(isSerializable || object instanceof Record)) {
             return giveUp();
         }
-        runsCodeOnRead |= layout.hasHooks();
+        mayFailOnRead |= layout.hasHooks();
+        int mutableBefore = mutableParts;
         int highest = 0;
         for (Field field : WRITTEN_REFERENCES.get(object.getClass())) {
             highest = Math.max(highest, visit(FieldLayout.get(field, object), level));
         }
+        // Its constructor may reject a component that has been edited since.
+        mayFailOnRead |= object instanceof Record && mutableParts > mutableBefore;
         return highest + (isSerializable ? 1 : STORED_RECORD_LEVELS);
     }
 
@@ -224,7 +237,7 @@ final class GraphProfile {
 
     /** A reader hashes or compares a key, possibly by fields that it does not have yet. */
     private int visitKey(@Nullable Object key, int level) {
-        runsCodeOnRead |= key != null && !ImmutableTypes.isLeaf(key) && !ImmutableTypes.contains(key.getClass());
+        mayFailOnRead |= key != null && !ImmutableTypes.isLeaf(key) && !ImmutableTypes.contains(key.getClass());
         return visit(key, level);
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.ObjectInputFilter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +24,8 @@ final class ReadBackPolicy {
                 && profile.isWithin(depthLimit)
                 && bytes <= MAX_BYTES
                 && ObjectInputFilter.Config.getSerialFilter() == null
+                && JdkClassAllowList.isJdk(
+                        ObjectInputFilter.Config.getSerialFilterFactory().getClass())
                 && readable.containsAll(profile.classes());
     }
 

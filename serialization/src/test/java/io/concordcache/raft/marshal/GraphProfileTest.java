@@ -155,4 +155,26 @@ class GraphProfileTest {
             assertThat(marshaller.findLoss(value)).isEqualTo(newMarshaller().findLoss(value));
         }
     }
+
+    record Batch(List<String> items) {
+        Batch {
+            Objects.checkIndex(0, items.size());
+        }
+    }
+
+    @Test
+    void aRecordWithAnEditedComponentIsReadBack() {
+        Batch batch = new Batch(new ArrayList<>(List.of("item")));
+        assertThat(marshaller.findLoss(batch)).isNull();
+        batch.items.clear();
+        assertThat(marshaller.findLoss(batch)).contains("cannot be read back");
+    }
+
+    @Test
+    void aSharedCollectionIsReadBack() {
+        List<String> shared = new ArrayList<>(Collections.nCopies(1_000, "text"));
+        assertThat(marshaller.findLoss(
+                        Stream.generate(() -> shared).limit(1_100).toList()))
+                .contains("cannot be read back");
+    }
 }

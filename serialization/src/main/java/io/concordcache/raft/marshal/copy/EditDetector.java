@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class EditDetector {
     /** The detector of a value that cannot change. */
     public static final EditDetector IMMUTABLE = new EditDetector(List.of());
+
+    /** Hibernate sets final fields too, such as a generated {@code val} in Kotlin. It needs a constructor without parameters. */
+    private static final ClassValue<Boolean> IS_SET_BY_REFLECTION = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !type.isRecord()
+                    && Stream.of(type.getDeclaredConstructors()).anyMatch(each -> each.getParameterCount() == 0);
+        }
+    };
 
     /** The earlier state of one object, without that of its parts. */
     private interface State {
@@ -175,7 +185,7 @@ public final class EditDetector {
                 parts[i] = part;
             }
             addAll(parts);
-            if (!layout.isFinal()) {
+            if (!layout.isFinal() || IS_SET_BY_REFLECTION.get(object.getClass())) {
                 states.add(() -> hasFields(object, fields, parts));
             }
             return true;

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.Serializable;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -77,5 +78,19 @@ class EditDetectorTest {
                 Stream.generate(Bean::new).limit(101).toList())) {
             assertThat(EditDetector.of(new Holder(part), 100)).isNull();
         }
+    }
+
+    static final class Generated {
+        final Long id = null;
+    }
+
+    @Test
+    void detectsAFinalFieldThatAFrameworkSets() throws ReflectiveOperationException {
+        Generated entity = new Generated();
+        EditDetector detector = EditDetector.of(entity, 100);
+        Field id = Generated.class.getDeclaredField("id");
+        id.setAccessible(true);
+        id.set(entity, 1L);
+        assertThat(detector.isUntouched()).isFalse();
     }
 }
