@@ -36,9 +36,10 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
             "  benchmarks/run --jmh -h        get and put in one JVM, with JMH and its options",
             "  benchmarks/run --objects       hits with realistic keys and values, in one JVM",
+            "  benchmarks/run --hibernate     ordinary reads and writes of Hibernate, beside Ehcache",
             "  benchmarks/run --application   a shop with and without a cache; see its -h",
             "  benchmarks/run shards          partitioned caches: four shards against one; see shards -h",
-            "  benchmarks/run --page          all figures of docs/performance.md, about 40 minutes",
+            "  benchmarks/run --page          all figures of docs/performance.md, about an hour",
             "  benchmarks/run --page heap     only these; --page -h lists them",
             "",
             "Exit codes: 0 success, 1 a measurement failed, 2 usage error."

@@ -36,7 +36,9 @@ public final class CountingAgent {
             entry("java.lang.Throwable", Map.of("fillInStackTrace", WALK)),
             entry("java.io.ObjectOutputStream", Map.of("writeObject", SERIALIZATION)),
             entry("java.io.ObjectInputStream", Map.of("readObject", DESERIALIZATION)),
-            entry(MARSHAL + "key.KeyMarshaller", Map.of("marshal", KEY)),
+            entry(MARSHAL + "key.KeyMarshaller", Map.of("marshal", KEY, "encodings", KEY)),
+            entry(MARSHAL + "InheritedStateWriter", Map.of("encode", SERIALIZATION)),
+            entry(MARSHAL + "InheritedStateReader", Map.of("read", DESERIALIZATION)),
             entry(MARSHAL + "StandardMarshaller", Map.of("encode", SERIALIZATION, "decode", DESERIALIZATION)),
             entry(CODEC + "KeyCodec", Map.of("encode", KEY, "ofQuery", KEY)),
             entry(CODEC + "ValueCodec", Map.of("write", SERIALIZATION, "read", DESERIALIZATION)));
