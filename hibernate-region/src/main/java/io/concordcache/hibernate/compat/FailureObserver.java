@@ -21,7 +21,7 @@ public final class FailureObserver implements ExceptionConverter {
         this.commitListener = commitListener;
     }
 
-    /** @param commitListener then also receives those of a commit */
+    /** Reports all failures to the first listener, and those of a commit then also to the second. */
     public static void observe(
             SharedSessionContractImplementor session,
             Consumer<Throwable> listener,

@@ -51,7 +51,7 @@ public final class ReferenceLayout {
             attributes = mapping instanceof EmbeddableValuedModelPart embedded
                     ? partsOf(embedded.getEmbeddableTypeDescriptor())
                     : List.of();
-            isEager = ModelInternals.isToOne(mapping) || collection != null
+            isEager = (ModelInternals.isToOne(mapping) || collection != null)
                     ? style != null && style != FetchStyle.SELECT
                     : ModelInternals.isEntityInCollection(mapping);
             isEagerWithoutJoin = style != null && style != FetchStyle.JOIN;
