@@ -533,6 +533,9 @@ public final class GroupCommit implements AutoCloseable {
             if (inFlight != batch) {
                 return;
             }
+            if (!batch.members.isEmpty() && batch.members.stream().noneMatch(pending -> pending.isTimedOut(now))) {
+                return;
+            }
             Throwable last = batch.lastFailure;
             if (batch.mayBeInTheLog()) {
                 late = batch.members.stream()
