@@ -310,6 +310,10 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     TransactionSync newTransactionSync(SharedSessionContractImplementor session) {
+        ConnectionObserver observer = connections;
+        if (observer != null) {
+            observer.beforeOpen();
+        }
         if (session.getJdbcCoordinator() != null) {
             observe(session); // it is being deserialized
         }

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -40,6 +41,10 @@ class ConnectionUsersTest {
             readOnly.setReadOnly(true);
             List<Consumer<Session>> operations = List.of(
                     session -> {},
+                    session -> Hibernate.initialize(session.getReference(Customers.Customer.class, 1L)),
+                    session -> session.createSelectionQuery("from Customer", Object.class)
+                            .scroll()
+                            .close(),
                     session -> session.find(Customers.Customer.class, 1L),
                     session -> session.createSelectionQuery("from Customer", Object.class)
                             .list(),
@@ -62,6 +67,11 @@ class ConnectionUsersTest {
                     }
                 }
             }
+            inView(factory, session -> {
+                ((SessionImplementor) session).afterOperation(false); // of an operation that has failed at once
+                session.doWork(Connection::getAutoCommit);
+                assertThat(isExposed(session)).isTrue();
+            });
             inView(
                     factory,
                     session -> readOnly.executeWithoutResult(status ->
@@ -81,8 +91,7 @@ class ConnectionUsersTest {
 
     private static void assertWorkExposes(Session session) {
         assertThat(isExposed(session)).isFalse();
-        session.doWork(Connection::getAutoCommit);
-        assertThat(isExposed(session)).isTrue();
+        session.doWork(connection -> assertThat(isExposed(session)).isTrue());
     }
 
     /** Binds a session to the thread, as open-in-view does. */

@@ -44,6 +44,8 @@ public final class CollectionListenerAdapter extends DefaultInitializeCollection
         } catch (UnresolvableObjectException | EntityNotFoundException e) {
             onMissingRow.accept(event);
             throw e;
+        } finally {
+            ConnectionObserver.onOperation(event.getSession());
         }
     }
 }

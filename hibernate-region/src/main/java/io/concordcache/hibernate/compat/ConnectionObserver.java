@@ -39,8 +39,14 @@ public final class ConnectionObserver {
         });
     }
 
+    /** Announces any new session, also one that shares another's connection. */
+    public void beforeOpen() {
+        environment.setOpeningSession(true);
+    }
+
     /** Does nothing if the session's connection is already observed. */
     public void observe(SharedSessionContractImplementor session) {
+        environment.setOpeningSession(false);
         JdbcCoordinator jdbc = session.getJdbcCoordinator();
         LogicalConnectionImplementor target = jdbc.getLogicalConnection();
         if (!(target instanceof ObservedConnection)) {
@@ -53,7 +59,7 @@ public final class ConnectionObserver {
         }
     }
 
-    /** Announces an operation that may not need the connection, or the end of a select. */
+    /** Announces the start or end of an operation, which may not need the connection. */
     public static void onOperation(SharedSessionContractImplementor session) {
         if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
             observed.onOperation();
@@ -63,7 +69,14 @@ public final class ConnectionObserver {
     static void beforeSelect(JdbcOperationQuery select, ExecutionContext execution) {
         SharedSessionContractImplementor session = execution.getSession();
         if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.onOperation();
             observed.users.beforeSelect(session, GeneratedSelect.isLoader(select, execution));
+        }
+    }
+
+    static void onCursorOpened(SharedSessionContractImplementor session) {
+        if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.users.onCursorOpened();
         }
     }
 

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("serial") // a session does not serialize its listeners
 final class ConnectionUserFinder implements SessionEventListener {
+    private static final int UNKNOWN_NUMBER = -1;
+
+    /** A child session asks for the mode of its parent's connection while it is constructed. */
+    private static final ThreadLocal<@Nullable Boolean> IS_OPENING_SESSION = new ThreadLocal<>();
+
     /** What is known for all sessions of a factory. Thread-safe. */
     static final class Environment {
         private final Supplier<SpringConnections> newConnections;
@@ -28,6 +33,12 @@ final class ConnectionUserFinder implements SessionEventListener {
         Environment(Supplier<SpringConnections> newConnections, SpringIsolation transaction) {
             this.newConnections = newConnections;
             this.transaction = transaction;
+        }
+
+        void setOpeningSession(boolean isOpening) {
+            if (hasSpringBegun) {
+                IS_OPENING_SESSION.set(isOpening);
+            }
         }
     }
 
@@ -48,8 +59,11 @@ final class ConnectionUserFinder implements SessionEventListener {
     private boolean isLoaderUnprepared;
     private boolean isResetDue;
 
-    /** Whether the session has done nothing since it was opened, or since its last transaction. */
-    private boolean isIdle = true;
+    /** Hibernate asks for the mode whenever the application closes a cursor. */
+    private boolean mayHaveCursor;
+
+    /** How often Hibernate will still ask for the connection handling mode, to end its last operation. */
+    private int ownModeQueries;
 
     ConnectionUserFinder(SharedSessionContractImplementor session, Environment environment) {
         this.session = session;
@@ -64,7 +78,9 @@ final class ConnectionUserFinder implements SessionEventListener {
         if (next != Next.BINDING) {
             next = Next.UNKNOWN;
         }
-        isIdle &= user == ConnectionUser.NO_STATEMENT;
+        if (user != ConnectionUser.NO_STATEMENT) {
+            ownModeQueries = UNKNOWN_NUMBER;
+        }
         isResetDue |= user == ConnectionUser.SPRING_BEGIN;
         return user;
     }
@@ -116,12 +132,19 @@ final class ConnectionUserFinder implements SessionEventListener {
         return user;
     }
 
-    /** Spring asks for the mode before it prepares the connection. Hibernate asks after an operation, when the session is not idle. */
+    /** Spring asks for the mode before it prepares the connection. */
     void onModeQuery(PhysicalConnectionHandlingMode mode) {
-        next = isIdle && environment.hasSpringBegun && mode.getReleaseMode() == ConnectionReleaseMode.ON_CLOSE
+        if (environment.hasSpringBegun && Boolean.TRUE.equals(IS_OPENING_SESSION.get())) {
+            environment.setOpeningSession(false);
+            ownModeQueries = UNKNOWN_NUMBER;
+        }
+        next = ownModeQueries == 0
+                        && !mayHaveCursor
+                        && environment.hasSpringBegun
+                        && mode.getReleaseMode() == ConnectionReleaseMode.ON_CLOSE
                 ? Next.SPRING_BEGIN
                 : Next.UNKNOWN;
-        isIdle = false;
+        ownModeQueries = Math.max(UNKNOWN_NUMBER, ownModeQueries - 1);
     }
 
     /** Spring asks whether the session is connected before it resets the connection. */
@@ -129,18 +152,22 @@ final class ConnectionUserFinder implements SessionEventListener {
         next = isResetDue ? Next.SPRING_RESET : Next.UNKNOWN;
     }
 
-    /** Notes an operation that may not need the connection. */
+    /** Notes the start or end of an operation, which may not need the connection. */
     void onOperation() {
         next = Next.UNKNOWN;
         isLoaderUnprepared = false;
-        isIdle = false;
+        ownModeQueries = 1;
+    }
+
+    void onCursorOpened() {
+        mayHaveCursor = true;
     }
 
     /** A child session does not tell this one when its statement executes. */
     void beforeSelect(SharedSessionContractImplementor selecting, boolean isLoader) {
         next = Next.SELECT;
         isLoaderUnprepared = isLoader && selecting == session;
-        isIdle = false;
+        ownModeQueries = UNKNOWN_NUMBER;
     }
 
     @Override
@@ -162,6 +189,7 @@ final class ConnectionUserFinder implements SessionEventListener {
     @Override
     public void transactionCompletion(boolean successful) {
         next = Next.UNKNOWN;
-        isIdle = true;
+        ownModeQueries = 0;
+        mayHaveCursor = false;
     }
 }

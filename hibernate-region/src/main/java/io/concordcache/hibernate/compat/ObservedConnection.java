@@ -49,7 +49,7 @@ final class ObservedConnection implements LogicalConnectionImplementor {
         users.onOperation();
     }
 
-    /** A new child session or an operation that ends early is not announced, so a {@code doWork} after it looks like Spring's request. */
+    /** An operation that ends early is not announced, so a {@code doWork} after it looks like Spring's request. */
     private void correctLastUser() {
         Connection taken = unconfirmed;
         if (taken != null) {

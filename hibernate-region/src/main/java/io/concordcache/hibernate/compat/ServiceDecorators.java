@@ -202,6 +202,7 @@ public final class ServiceDecorators {
                     }
                     Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {
+                        ConnectionObserver.onCursorOpened(context.getSession());
                         listener.onCursorOpened(context, statement);
                     } else {
                         listener.onResult(context, statement, result);

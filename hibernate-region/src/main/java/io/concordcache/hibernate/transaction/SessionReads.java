@@ -220,6 +220,9 @@ public final class SessionReads {
     }
 
     public void endLoad(@Nullable Load outer) {
+        if (outer == null) {
+            ConnectionObserver.onOperation(session);
+        }
         load = outer;
     }
 

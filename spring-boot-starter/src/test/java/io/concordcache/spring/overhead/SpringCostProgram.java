@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
@@ -155,10 +156,16 @@ public final class SpringCostProgram implements CostMeter.Program {
                         .getResultList());
         meter.measure(setup, "NATURAL_ID_HIT", () -> byCode.accept(0), byCode);
         meter.measure(setup, "CACHED_QUERY", () -> cached.accept(0), cached);
-        meter.measure(setup, "TWO_TRANSACTIONS_IN_VIEW", run -> {
+        meter.measure(setup, "REQUEST_WITH_OPEN_VIEW", run -> {
             try (EntityManager request = factory.createEntityManager()) {
                 TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));
                 byCode.andThen(cached).accept(run);
+                request.createQuery("from Product where id = 2", Product.class).getResultList();
+                cached.accept(run);
+                request.find(Product.class, 3L);
+                cached.accept(run);
+                Hibernate.initialize(request.getReference(Product.class, 4L));
+                cached.accept(run);
                 TransactionSynchronizationManager.unbindResource(factory);
             }
         });
