@@ -2,6 +2,7 @@ package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.Version;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.internal.DefaultPersistEventListener;
@@ -109,6 +111,7 @@ class SessionStateTest {
 
     @Test
     void aDuplicateThatAFlushPersistsIsNoHit() {
+        assumeFalse(Version.getVersionString().startsWith("6."), "its flush persists only after a JPA bootstrap");
         assertFailsInTheDatabase(session -> session.find(Shelf.class, 0L).cascaded = new Item(1, "new"));
     }
 
