@@ -3,6 +3,7 @@ package io.concordcache.benchmarks.hibernate;
 import io.concordcache.benchmarks.FigureTable;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.JarVersions;
 import io.concordcache.benchmarks.Rounds;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
@@ -61,7 +62,12 @@ public final class OverheadComparison {
             figures.add(rounds(forks, each, Times::ehcache).figure(each.title, "Ehcache on heap", Unit.NANOSECONDS));
             figures.add(rounds(forks, each, Times::ratio).figure(each.title, "ratio", Unit.TIMES));
         }
-        FigureTable table = FigureTable.now("benchmarks/run --hibernate", figures);
+        FigureTable table = FigureTable.now(
+                "benchmarks/run --hibernate",
+                List.of(
+                        "Hibernate " + JarVersions.find("hibernate-core-") + ", H2 " + JarVersions.find("h2-"),
+                        "Ehcache " + JarVersions.find("ehcache-") + ": JCache, unbounded heap tier, by reference"),
+                figures);
         Files.writeString(Files.createDirectories(Path.of(arguments[0])).resolve("hibernate.tsv"), table.toText());
         System.out.println(table.toMarkdown());
     }
