@@ -128,6 +128,21 @@ tests:
           - {labels: '{alertname="ConcordSqlChangesBypass", instance="a"}', value: 1}
       - {expr: ALERTS, eval_time: 25m}
 
+  - name: a failover raises no outbox alert; later, instance a is cut off and b loses its lease at times
+    interval: 15s
+    input_series:
+      - {series: 'concord_outbox_lease_held{job="shop", instance="b"}', values: '1x19 0 1x18 0x3 1x1 0x3 1x1 0x3 1x1 0x5 1x59'}
+      - {series: 'concord_outbox_writes_total{job="shop", instance="a", outcome="written"}', values: '0x19 5x19 9+4x23 101x59'}
+      - {series: 'concord_outbox_writes_total{job="shop", instance="b", outcome="written"}', values: '0x19 5x103'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[9m])', eval_time: 9m}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ConcordOutboxLeaseLost", instance="b"}', value: 1}
+          - {labels: '{alertname="ConcordOutboxWrites", instance="a"}', value: 1}
+      - {expr: ALERTS, eval_time: 25m}
+
   - name: wrong hits, in counters that rise or first appear at 1; one alert if a client and its member both count
     interval: 1m
     input_series:

@@ -98,6 +98,21 @@ groups:
         annotations:
           summary: Reads at {{ $labels.instance }} bypass the second-level cache
           description: Polling for SQL changes is behind, or a trigger is missing, disabled or outdated. The application's log and health check give the reason.
+      # Applications export these metrics too. Beside a writer that is cut off, the lease comes and goes.
+      - alert: ConcordOutboxLeaseLost
+        expr: avg_over_time(concord_outbox_lease_held[5m]) < 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} often lacks its outbox lease, and reads from the database"
+          description: The store is down, or an instance is frozen or cut off from it. The application's log gives the cause.
+      - alert: ConcordOutboxWrites
+        expr: sum without (outcome) (rate(concord_outbox_writes_total[2m])) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps committing without the store"
+          description: If other instances reach the store, stop this one. Its commits cost all instances their hits.
       # Applications export the first metric, and members the second for their clients. A counter may first appear above 0, which
       # increase() does not see.
       - alert: ConcordWrongHits

@@ -17,6 +17,7 @@ import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.SqlChangeStatus;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +65,7 @@ class MonitoringIT {
                 port.store().used("orders", use, 1_000_000);
             }
             RoleClears.of(port.store()).record("hibernate:Item", "Item", "bulk");
+            var unusedLease = StoreInstruments.of(port.store()).outboxLeases().add(() -> true);
             useRole(port);
             var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
             ready = await().until(

@@ -8,6 +8,7 @@ import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.hibernate.boot.Metadata;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class LazyMapping {
             result = new Result(
                     mapping,
                     new DatabaseProbe(factory, mapping, settings, replicas),
-                    WatchedTableSelector.select(metadata, factory, mapping, settings, OutboxRow.class.getName()));
+                    WatchedTableSelector.select(metadata, factory, mapping, settings, Set.of(OutboxRow.class.getName(), LeaseRow.class.getName())));
             metadata = null;
         }
         return Objects.requireNonNull(result);

@@ -10,8 +10,8 @@ import org.hibernate.boot.spi.MetadataBuildingContext;
 import org.hibernate.engine.config.spi.ConfigurationService;
 
 /**
- * Maps the outbox table if {@code hibernate.cache.concord.on-unavailable} is {@code outbox}. Loaded by
- * {@code ServiceLoader}.
+ * Maps the outbox table if {@code hibernate.cache.concord.on-unavailable} is {@code outbox}. With {@code outbox-lease}, it maps that table and the
+ * lease's. Loaded by {@code ServiceLoader}.
  */
 public final class OutboxMapping implements AdditionalMappingContributor {
     /** Called by {@code ServiceLoader}. */
@@ -28,11 +28,18 @@ public final class OutboxMapping implements AdditionalMappingContributor {
                 .getServiceRegistry()
                 .requireService(ConfigurationService.class)
                 .getSettings();
-        if (RegionSettings.usesOutbox(settings)) {
-            contributions.contributeEntity(OutboxRow.class);
-            // Quarkus generates proxies at build time, when it does not know this entity.
-            metadata.addSecondPass(entities ->
-                    metadata.getEntityBinding(OutboxRow.class.getName()).setLazy(false));
+        boolean hasLease = RegionSettings.usesOutboxLease(settings);
+        if (hasLease || RegionSettings.usesOutbox(settings)) {
+            map(OutboxRow.class, contributions, metadata);
         }
+        if (hasLease) {
+            map(LeaseRow.class, contributions, metadata);
+        }
+    }
+
+    private static void map(Class<?> entity, AdditionalMappingContributions contributions, InFlightMetadataCollector metadata) {
+        contributions.contributeEntity(entity);
+        // Quarkus generates proxies at build time, when it does not know this entity.
+        metadata.addSecondPass(entities -> metadata.getEntityBinding(entity.getName()).setLazy(false));
     }
 }

@@ -24,6 +24,9 @@ import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.outbox.LeaseService;
+import io.concordcache.hibernate.outbox.OutboxTable;
+import io.concordcache.hibernate.outbox.PolledOutbox;
 import io.concordcache.hibernate.read.PlannedFind;
 import io.concordcache.hibernate.read.PrimaryFallback;
 import io.concordcache.hibernate.region.BaseRegion;
@@ -34,7 +37,6 @@ import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.store.ClearCause;
-import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
@@ -63,6 +65,7 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -87,6 +90,7 @@ final class SessionFactoryCache implements RegionContext {
     private volatile @Nullable LazyMapping mapping;
     private volatile @Nullable ConnectionObserver connections;
     private volatile @Nullable ChangePoller changePoller;
+    private volatile @Nullable LeaseService lease;
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
 
@@ -204,14 +208,7 @@ final class SessionFactoryCache implements RegionContext {
                 createQuerySpaces();
             }
         }
-        if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
-            store.setOutbox(JdbcOutbox.start(
-                    sessionFactory(),
-                    OutboxRow.class,
-                    store,
-                    settings(),
-                    mapping().cachedRoles().stream().map(this::handleOf).toList()));
-        }
+        startOutbox(store);
         if (settings.sqlChanges().isEnabled() && changePoller == null) {
             ChangePoller poller =
                     new ChangePoller(this, requireIntegration().get().watchedTables());
@@ -229,6 +226,25 @@ final class SessionFactoryCache implements RegionContext {
                 access.counters().setMapping(keys.prefix(role), clears.likelyReason(role));
                 var unused = access.references(); // computes them
             }
+        }
+    }
+
+    private void startOutbox(StoreConnection store) {
+        boolean isWanted = settings.outboxLease() || settings.onUnavailable() == LockFailurePolicy.OUTBOX;
+        if (!isWanted || store.outbox() != null || lease != null) {
+            return;
+        }
+        MappingMetamodelImplementor model = sessionFactory().getMappingMetamodel();
+        OutboxTable table = new OutboxTable(
+                model.getEntityDescriptor(OutboxRow.class.getName()),
+                store,
+                mapping().cachedRoles().stream().map(this::handleOf).toList());
+        if (settings.outboxLease()) {
+            LeaseService service = new LeaseService(sessionFactory(), store, settings);
+            lease = service;
+            service.start(table, model.getEntityDescriptor(LeaseRow.class.getName()));
+        } else {
+            store.setOutbox(PolledOutbox.start(sessionFactory(), table, store, settings.outboxPoll()));
         }
     }
 
@@ -400,6 +416,10 @@ final class SessionFactoryCache implements RegionContext {
 
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
+        LeaseService service = lease;
+        if (service != null) {
+            service.close();
+        }
         changeMetrics.close();
         ChangePoller poller = changePoller;
         if (poller != null) {

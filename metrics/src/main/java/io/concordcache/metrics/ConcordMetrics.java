@@ -5,11 +5,13 @@ import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EventGaps;
 import io.concordcache.raft.store.MemberUsage;
+import io.concordcache.raft.store.OutboxLeases;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.SqlChangeSources;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
@@ -182,6 +184,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
         private final Map<RoleSeries, List<Meter>> roleMeters = new HashMap<>();
         private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
+private final Map<OutboxLeases, List<Meter>> leaseMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
         private final RoleClearMeters roleClears;
@@ -473,6 +476,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     sqlChangeMeters,
                     changes.status() == null ? Set.of() : Set.of(changes),
                     sources -> new SqlChangeMeters(sources, tags).register(registry));
+OutboxLeases leases = StoreInstruments.of(store).outboxLeases();
+syncMeters(leaseMeters, leases.isEmpty() ? Set.of() : Set.of(leases), all -> new OutboxLeaseMeters(all, tags).register(registry));
         }
 
         private List<Meter> bindRole(RoleSeries series) {
@@ -647,7 +652,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
             partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));
             shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
-            sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
+leaseMeters.values().forEach(meters -> meters.forEach(registry::remove));
+sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             roleMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));

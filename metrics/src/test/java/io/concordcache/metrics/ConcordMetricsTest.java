@@ -17,8 +17,10 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.OutboxLeases;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.SqlChangeStatus;
+import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreObserver;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
@@ -336,6 +338,27 @@ class ConcordMetricsTest {
         current.close();
         metrics.refresh();
         assertThat(registry.find("concord.sql.changes.lag").gauge()).isNull();
+    }
+
+    @Test
+    void showsWhetherAllOutboxLeasesAreHeld() {
+        metrics.bindTo(registry);
+        OutboxLeases leases = StoreInstruments.of(store).outboxLeases();
+        CacheStore.Subscription held = leases.add(() -> true);
+        CacheStore.Subscription expired = leases.add(() -> false);
+        leases.record(OutboxLeases.WriteOutcome.CONFLICT);
+        metrics.refresh();
+        assertThat(gauge("concord.outbox.lease.held")).isZero();
+        assertThat(registry.get("concord.outbox.writes").functionCounters())
+                .map(each -> each.getId().getTag("outcome") + " " + each.count())
+                .containsExactlyInAnyOrder("written 0.0", "conflict 1.0", "failed 0.0");
+
+        expired.close();
+        assertThat(gauge("concord.outbox.lease.held")).isEqualTo(1);
+
+        held.close();
+        metrics.refresh();
+        assertThat(registry.find("concord.outbox.lease.held").gauge()).isNull();
     }
 
     @Test

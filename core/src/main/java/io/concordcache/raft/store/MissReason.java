@@ -50,6 +50,7 @@ public enum MissReason {
     BYPASSED_ISOLATION(
             "The transaction's isolation level forbids the hit. Use READ COMMITTED or shorter transactions."),
     BYPASSED_SQL_CHANGES("Changes by plain SQL may not have been applied. Check the triggers and the polling lag."),
+    BYPASSED_OUTBOX_LEASE("The outbox lease had expired. The application's log names the cause."),
     BYPASSED_FETCH_PLAN("An entity graph or fetch profile needs more than is cached. Cache all that it fetches."),
     BYPASSED_COST("A hit would cost more SQL than a miss. Cache the eager associations, or make them lazy."),
     BYPASSED_UNSAFE_HIT(

@@ -18,6 +18,7 @@ public final class StoreInstruments {
     private final RoleUses roleUses = new RoleUses();
     private final RoleClears roleClears = new RoleClears(this);
     private final SqlChangeSources sqlChanges = new SqlChangeSources();
+    private final OutboxLeases outboxLeases = new OutboxLeases();
 
     /** Creates the instruments of the store that has this budget. */
     public StoreInstruments(Traces traces, MemoryBudget memory) {
@@ -61,6 +62,10 @@ public final class StoreInstruments {
 
     public RoleUses roleUses() {
         return roleUses;
+    }
+
+    public OutboxLeases outboxLeases() {
+        return outboxLeases;
     }
 
     RoleClears roleClears() {

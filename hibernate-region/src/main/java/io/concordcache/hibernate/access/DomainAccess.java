@@ -130,6 +130,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!region.isUsable()) {
             return MissReason.STORE_UNAVAILABLE;
         }
+        if (!region.allowsHits()) {
+            return MissReason.BYPASSED_OUTBOX_LEASE;
+        }
         if (isBypassedBy(session, entity)) {
             return transaction.isRootTenant() || readsOtherValues(session, entity)
                     ? MissReason.BYPASSED_SESSION

@@ -107,6 +107,9 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
         if (region().isUsable() && region().writer().offerInvalidation(bytes(key))) {
             return;
         }
+        if (context().store().lease().bypassesStore()) {
+            return;
+        }
         try {
             super.evict(key);
         } catch (CacheException e) {

@@ -27,7 +27,7 @@ public final class WatchedTableSelector {
     /**
      * Returns the watched tables; none if the feature is off.
      *
-     * @param ownEntity the name of the cache's own entity, which is never watched
+     * @param ownEntities the names of the cache's own entities, which are never watched
      * @throws CacheException if the database is not supported, or an entity is unknown
      */
     public static List<WatchedTable> select(
@@ -35,14 +35,14 @@ public final class WatchedTableSelector {
             SessionFactoryImplementor factory,
             CacheMapping mapping,
             RegionSettings settings,
-            String ownEntity) {
+            Set<String> ownEntities) {
         SqlChangeSettings changes = settings.sqlChanges();
         if (!changes.isEnabled()) {
             return List.of();
         }
         checkDatabase(factory, settings);
         List<PersistentClass> entities = metadata.getEntityBindings().stream()
-                .filter(each -> !each.getEntityName().equals(ownEntity))
+                .filter(each -> !ownEntities.contains(each.getEntityName()))
                 .toList();
         Set<String> roots = (changes.watchesAllEntities()
                         ? entities.stream()

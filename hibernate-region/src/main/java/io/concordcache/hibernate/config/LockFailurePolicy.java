@@ -5,12 +5,12 @@ package io.concordcache.hibernate.config;
  * may read stale data.
  */
 public enum LockFailurePolicy {
-    /** Rolls the transaction back. This is the default, and the only policy without stale reads. */
+    /** Rolls the transaction back. This is the default. */
     FAIL,
     /**
      * Commits, and records the changed keys in an outbox table within the same transaction. Any node with this policy
      * that can reach the store invalidates them. Other nodes may read stale data for {@code outbox-poll}, and for as
-     * long as no such node runs.
+     * long as no such node runs, unless all nodes have {@code outbox-lease}.
      */
     OUTBOX,
     /**

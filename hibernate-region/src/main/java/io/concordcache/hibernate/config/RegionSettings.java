@@ -16,6 +16,7 @@ import static io.concordcache.hibernate.config.SettingNames.NAMESPACE;
 import static io.concordcache.hibernate.config.SettingNames.NEAR_CACHE;
 import static io.concordcache.hibernate.config.SettingNames.ON_UNAVAILABLE;
 import static io.concordcache.hibernate.config.SettingNames.ON_WRONG_HIT;
+import static io.concordcache.hibernate.config.SettingNames.OUTBOX_LEASE;
 import static io.concordcache.hibernate.config.SettingNames.OUTBOX_POLL;
 import static io.concordcache.hibernate.config.SettingNames.PER_REGION;
 import static io.concordcache.hibernate.config.SettingNames.QUERY_EXCLUDED_TABLES;
@@ -78,6 +79,7 @@ import org.jspecify.annotations.Nullable;
  * @param readTimeout how long a read waits for a cluster: 1 ms to 1 m, {@link ReadDeadline#ADAPTIVE} (the default), or null for the
  *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
+ * @param outboxLease whether hits need a lease in the database, which commits through the outbox wait for; false by default
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
  * @param verify the comparison of hits with the database; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
@@ -103,7 +105,7 @@ public record RegionSettings(
         Duration lockTimeout,
         boolean awaitUnlock,
         @Nullable Duration readTimeout,
-        Duration outboxPoll,
+        Duration outboxPoll, boolean outboxLease,
         SqlChangeSettings sqlChanges,
         VerifySettings verify,
         String namespace,
@@ -189,7 +191,7 @@ public record RegionSettings(
                 parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
-                parseSqlChanges(ours),
+parseOutboxLease(ours), parseSqlChanges(ours),
                 new VerifySettings(
                         parse(ours, VERIFY, 0.0, VerifySettings::parseShare, "off, or a share such as 0.1% or 100%"),
                         parseEnum(ours, ON_WRONG_HIT, VerifySettings.Reaction.LOG)),
@@ -248,6 +250,27 @@ public record RegionSettings(
         } catch (IllegalArgumentException e) {
             throw new CacheException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static boolean parseOutboxLease(Map<String, Object> ours) {
+        boolean isOn = parse(ours, OUTBOX_LEASE, false, Switches::parse, "true or false");
+        if (isOn && parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL) == LockFailurePolicy.DEGRADE) {
+            throw new CacheException(PREFIX + OUTBOX_LEASE + " cannot protect the commits of on-unavailable=degrade; set on-unavailable=outbox");
+        }
+        if (isOn && ours.get(OUTBOX_POLL) != null) {
+            throw new CacheException(PREFIX + OUTBOX_POLL + " has no effect with " + OUTBOX_LEASE + ", whose renewals read the outbox; remove it");
+        }
+        return isOn;
+    }
+
+    /** Returns whether the properties switch the outbox lease on. Validates only that setting. */
+    public static boolean usesOutboxLease(Map<String, Object> all) {
+        return parseOutboxLease(Map.of(OUTBOX_LEASE, Objects.requireNonNullElse(all.get(PREFIX + OUTBOX_LEASE), false)));
+    }
+
+    /** Returns false if this node, or others that it expects, may commit without a soft lock. */
+    public boolean allCommitsLock() {
+        return onUnavailable == LockFailurePolicy.FAIL && !outboxLease;
     }
 
     private static SqlChangeSettings parseSqlChanges(Map<String, Object> ours) {

@@ -12,6 +12,7 @@ public final class SettingNames {
     static final String AWAIT_UNLOCK = "await-unlock";
     static final String READ_TIMEOUT = "read-timeout";
     static final String OUTBOX_POLL = "outbox-poll";
+    static final String OUTBOX_LEASE = "outbox-lease";
     static final String SQL_CHANGES = "sql-changes";
     static final String SQL_CHANGES_TABLES = "sql-changes-tables";
     static final String MAX_STALENESS = "max-staleness";
@@ -41,7 +42,7 @@ public final class SettingNames {
             LOCK_TIMEOUT,
             AWAIT_UNLOCK,
             READ_TIMEOUT,
-            OUTBOX_POLL,
+            OUTBOX_POLL, OUTBOX_LEASE,
             SQL_CHANGES,
             SQL_CHANGES_TABLES,
             MAX_STALENESS,

@@ -19,11 +19,33 @@ public final class Connections {
     }
 
     /** Receives the current row of a result. */
-    interface RowHandler {
+    public interface RowHandler {
         void accept(ResultSet row) throws SQLException;
     }
 
-    static void forEachRow(Connection connection, String sql, List<?> parameters, RowHandler handler)
+    /** Work on a prepared statement, which it must not close. */
+    public interface StatementWork<T> {
+        T execute(PreparedStatement statement) throws SQLException;
+    }
+
+    /** Runs a statement with a query timeout. Restores the previous one, because H2 applies it to the whole connection. */
+    public static <T> T withTimeout(Connection connection, String sql, int seconds, StatementWork<T> work) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            int before = statement.getQueryTimeout();
+            statement.setQueryTimeout(seconds);
+            try {
+                return work.execute(statement);
+            } finally {
+                try {
+                    statement.setQueryTimeout(before);
+                } catch (SQLException closed) {
+                    // The work has reported why.
+                }
+            }
+        }
+    }
+
+    public static void forEachRow(Connection connection, String sql, List<?> parameters, RowHandler handler)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.size(); i++) {

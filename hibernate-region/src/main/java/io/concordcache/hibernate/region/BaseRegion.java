@@ -105,6 +105,11 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         return store().isUsable(this);
     }
 
+    /** Returns false while the outbox lease has expired. Must be called before the store is read. */
+    public final boolean allowsHits() {
+        return store().lease().allowsHits();
+    }
+
     private OpenCache opened() {
         OpenCache known = handle.current();
         return known != null ? known : handle.reopen(now -> now != null ? now : findOrCreate());
@@ -291,6 +296,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
      * @param isLocal the result of {@link #prepareRead}
      */
     public final Object lookUp(Bytes key, long tag, boolean isLocal, LongPredicate isVisible) {
+        if (!allowsHits()) {
+            return MissReason.BYPASSED_OUTBOX_LEASE;
+        }
         OpenCache from = opened();
         long began = isLocal ? 0 : System.nanoTime();
         Object value = from.writer.isOverdue(key) ? MissReason.STORE_SLOW : from.reader.lookUp(key, tag, isVisible);
@@ -312,7 +320,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
 
     @Override
     public final @Nullable Entry entry(Bytes key) {
-        if (!isUsable()) {
+        if (!isUsable() || !allowsHits()) {
             return null;
         }
         writer().awaitPending(key);

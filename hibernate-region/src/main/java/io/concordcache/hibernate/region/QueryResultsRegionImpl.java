@@ -80,6 +80,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }
+        if (!allowsHits()) {
+            lookups.miss(MissReason.BYPASSED_OUTBOX_LEASE);
+            return null;
+        }
         Bytes name = key(key, session);
         boolean isLocal = prepareRead(name);
         SessionReads.Query query = TransactionSync.of(session).reads().query();

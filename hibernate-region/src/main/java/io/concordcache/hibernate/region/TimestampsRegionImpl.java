@@ -52,6 +52,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (!isUsable()) {
             return unknown(transaction, MissReason.STORE_UNAVAILABLE);
         }
+        if (!allowsHits()) {
+            return unknown(transaction, MissReason.BYPASSED_OUTBOX_LEASE);
+        }
         if (transaction.pending().coverSpace(this, space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }

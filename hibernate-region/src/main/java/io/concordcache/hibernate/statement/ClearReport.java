@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
@@ -155,7 +154,7 @@ public final class ClearReport {
         Set<String> foreignKey = rule.link().keySet();
         List<String> rowKey = mapping.table(child).rowKey();
         boolean isNoticed = (!rowKey.isEmpty() && foreignKey.containsAll(rowKey))
-                || (context.settings().onUnavailable() == LockFailurePolicy.FAIL
+                || (context.settings().allCommitsLock()
                         && !PathChecks.witnesses(context, child, foreignKey).isEmpty());
         String write = (referenced == null ? "a delete from " : "a change of " + String.join(", ", referenced) + " in ")
                 + parent.name() + ", which cascades to " + child;

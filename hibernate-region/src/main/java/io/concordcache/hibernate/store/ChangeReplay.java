@@ -72,7 +72,7 @@ public final class ChangeReplay {
         }
         LockId id = store.newLockId();
         LockClient.LockResult result =
-                store.locks().lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet());
+                store.locks().lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet(), () -> false);
         if (result == LockClient.LockResult.YES) {
             cleared.forEach(role -> store.clearer().count(role, cause));
             store.locks().unlockAndWait(new LockClient.Unlock(id, List.of(), Map.of(), List.copyOf(spaces), Set.of()));

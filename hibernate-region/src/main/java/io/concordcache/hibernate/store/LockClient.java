@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ public final class LockClient {
     private final StoreFailures failures;
     private final Repairs repairs;
     private final PendingUnlocks pending;
+    private final LeaseGate lease;
     private final CommitPredictor predictor = new CommitPredictor();
 
     LockClient(CacheStore store, RegionSettings settings, RetryTimer timer, StoreFailures failures, Repairs repairs) {
@@ -46,7 +48,12 @@ public final class LockClient {
         this.timer = timer;
         this.failures = failures;
         this.repairs = repairs;
+        this.lease = new LeaseGate(store, settings);
         this.pending = new PendingUnlocks(store);
+    }
+
+    LeaseGate lease() {
+        return lease;
     }
 
     public long timeoutMillis() {
@@ -61,12 +68,13 @@ public final class LockClient {
      * Acquires a soft lock, and waits for the outcome.
      *
      * @param failedChecks receives the indexes of the lock's checks that have found a write
+     * @param givesUp ends the wait early, if the outbox lease covers commits
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
      */
-    public LockResult lock(Command.SoftLock lock, BitSet failedChecks) {
+    public LockResult lock(Command.SoftLock lock, BitSet failedChecks, BooleanSupplier givesUp) {
         try {
-            Outcome outcome = store.execute(lock);
+            Outcome outcome = lease.execute(lock, givesUp);
             Bytes failed = outcome.beforeValue();
             if (failed != null) {
                 failedChecks.or(BitSet.valueOf(failed.unwrap()));
@@ -150,14 +158,25 @@ public final class LockClient {
 
     /** As {@link #unlockAndWait}, but waits only where the settings require it. A locked key is a miss, so a late unlock is safe. */
     public void unlock(Unlock unlock) {
-        if (settings.awaitUnlock() && (!store.isClustered() || !unlock.written.isEmpty())) {
+        boolean waits = settings.awaitUnlock() && (!store.isClustered() || !unlock.written.isEmpty());
+        if (waits && !(lease.coversCommits() && store.isClustered())) {
             unlockAndWait(unlock);
             return;
         }
+        long began = System.nanoTime();
+        CompletableFuture<Void> sent = send(unlock);
+        if (waits) {
+            var unused = lease.completes(sent, lease::bypassesStore);
+            recordWait(unlock, began);
+        }
+        pending.add(sent);
+    }
+
+    private CompletableFuture<Void> send(Unlock unlock) {
         List<Command.VersionFloor> floors = floorsOf(unlock);
         List<Command.Fill> fills =
                 unlock.written.stream().map(WrittenValue::fill).toList();
-        pending.add(store.submit(new Command.SoftUnlock(unlock.id, fills, unlock.marks, floors))
+        return store.submit(new Command.SoftUnlock(unlock.id, fills, unlock.marks, floors))
                 .thenCompose(outcomes ->
                         outcomes.get(0).held() ? CompletableFuture.<Void>completedFuture(null) : repair(unlock.roles))
                 .exceptionallyComposeAsync(
@@ -169,7 +188,7 @@ public final class LockClient {
                             }
                             return CompletableFuture.completedFuture(null);
                         },
-                        this::inBackground));
+                        this::inBackground);
     }
 
     /** Completes after the first attempt to clear, which runs on the same thread, so that a shutdown waits for that too. */
@@ -189,6 +208,10 @@ public final class LockClient {
     public void unlockAndWait(Unlock unlock) {
         long began = System.nanoTime();
         unlockWithinLimits(unlock);
+        recordWait(unlock, began);
+    }
+
+    private static void recordWait(Unlock unlock, long began) {
         unlock.roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
     }
 

@@ -29,11 +29,11 @@ public interface Outbox extends AutoCloseable {
     void write(SharedSessionContractImplementor session, List<Item> items);
 
     /**
-     * Invalidates and deletes all items committed so far.
+     * Keeps this node from serving the items committed so far.
      *
      * @throws StoreException if the store does not acknowledge the invalidation; the items are kept
      */
-    void replay() throws SQLException;
+    void recover() throws SQLException;
 
     @Override
     void close();

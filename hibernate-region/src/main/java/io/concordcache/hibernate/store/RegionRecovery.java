@@ -103,7 +103,7 @@ public final class RegionRecovery {
             Map.copyOf(dirty).forEach(this::clear);
             Outbox table = outbox;
             if (table != null) {
-                table.replay();
+                table.recover();
             }
             covered = target;
             failing = false;

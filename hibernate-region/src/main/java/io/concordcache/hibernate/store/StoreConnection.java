@@ -346,13 +346,17 @@ public final class StoreConnection implements AutoCloseable {
         return locks;
     }
 
+    public LeaseGate lease() {
+        return locks.lease();
+    }
+
     public RoleClearer clearer() {
         return clearer;
     }
 
     /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit without a lock. */
     public boolean detectsConflicts() {
-        return settings.onUnavailable() == LockFailurePolicy.FAIL && clearer.hasPrefixLocks();
+        return settings.allCommitsLock() && clearer.hasPrefixLocks();
     }
 
     public RecentLoads recentLoads() {

@@ -96,9 +96,9 @@ final class CommitBarrier {
         return isOpen;
     }
 
-    /** Returns whether a session is certain to be open at the commit. */
-    boolean isCommittedBy(SharedSessionContractImplementor session) {
-        return session == owner && !SessionInternals.usesJta(owner);
+    /** Returns a session on the connection that is certain to be open at the commit, or null. */
+    @Nullable SharedSessionContractImplementor committer() {
+        return SessionInternals.usesJta(owner) ? null : owner;
     }
 
     /** @param locking is idempotent */

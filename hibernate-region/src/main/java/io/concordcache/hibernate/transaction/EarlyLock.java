@@ -5,13 +5,13 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** A soft lock that travels while a statement runs. Unless the commit claims it soon, it is released, and the commit takes a new one. Thread-safe. */
 final class EarlyLock {
@@ -76,12 +76,11 @@ final class EarlyLock {
      *
      * @throws StoreException if the store does not acknowledge the lock
      */
-    boolean satisfies(LockRequest needed) {
+    boolean satisfies(LockRequest needed, BooleanSupplier givesUp) {
         try {
             return needed.hasOnlyKeys()
                     && needed.keys().equals(keys)
-                    && Answers.await(outcomes, store.store().operationTimeout())
-                            .get(0)
+                    && store.lease().await(outcomes, givesUp)
                             .held()
                     && generation == store.generation();
         } catch (RequestRejectedException e) {

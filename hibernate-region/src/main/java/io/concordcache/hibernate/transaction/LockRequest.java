@@ -9,6 +9,7 @@ import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -67,22 +69,26 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
     /**
      * Acquires the locks, and returns the checks that have failed or could not be made.
      *
+     * @param givesUp whether to do without the store now
      * @param onCoarsened receives the roles that had to be locked as a whole
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
      */
     List<ConflictCheck> acquire(
-            StoreConnection store, LockId id, long timeoutMillis, Consumer<RoleHandle> onCoarsened) {
+            StoreConnection store, LockId id, BooleanSupplier givesUp, Consumer<RoleHandle> onCoarsened) {
+        if (givesUp.getAsBoolean()) {
+            throw new StoreUnavailableException("not locked: the store does not respond");
+        }
         BitSet failed = new BitSet();
-        if (tryLock(store, id, timeoutMillis, failed)) {
+        if (tryLock(store, id, givesUp, failed)) {
             return failed.isEmpty()
                     ? List.of()
                     : failed.stream().mapToObj(checks::get).toList();
         }
         // A role's name alone may exceed the limit on keys.
         LockRequest byRole = byRole();
-        if (byRole.tryLock(store, id, timeoutMillis, failed)
-                || coarsened(role -> RoleHandle.ofRegion(role.region())).tryLock(store, id, timeoutMillis, failed)) {
+        if (byRole.tryLock(store, id, givesUp, failed)
+                || coarsened(role -> RoleHandle.ofRegion(role.region())).tryLock(store, id, givesUp, failed)) {
             byRole.roleLocks.keySet().forEach(onCoarsened);
             return checks;
         }
@@ -91,11 +97,11 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
     }
 
     /** Returns false if the keys are too large or too many. */
-    private boolean tryLock(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
-        LockClient.LockResult locked = send(store, id, timeoutMillis, failed);
+    private boolean tryLock(StoreConnection store, LockId id, BooleanSupplier givesUp, BitSet failed) {
+        LockClient.LockResult locked = send(store, id, givesUp, failed);
         if (locked == LockClient.LockResult.NO_REGION) {
             regions().forEach(RegionHandle::reopen);
-            locked = send(store, id, timeoutMillis, failed);
+            locked = send(store, id, givesUp, failed);
         }
         return switch (locked) {
             case YES -> true;
@@ -120,7 +126,7 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                 keys.stream().filter(target -> target.region().isTimestamps()).toList(), all, List.of());
     }
 
-    private LockClient.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
+    private LockClient.LockResult send(StoreConnection store, LockId id, BooleanSupplier givesUp, BitSet failed) {
         boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
         LockBuilder builder = new LockBuilder(hasPrefixLocks);
         List<Slot> slots = keys.stream().map(LockTarget::slot).toList();
@@ -132,13 +138,13 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                 .lock(
                         builder.build(
                                 id,
-                                timeoutMillis,
+                                store.locks().timeoutMillis(),
                                 hasPrefixLocks && !checks.isEmpty()
                                         ? checks.stream()
                                                 .map(ConflictCheck::toCommand)
                                                 .toList()
                                         : List.of()),
-                        failed);
+failed, givesUp);
     }
 
     List<Outbox.Item> toOutboxItems() {

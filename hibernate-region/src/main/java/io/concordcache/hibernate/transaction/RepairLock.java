@@ -9,6 +9,7 @@ import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,8 +27,11 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
     private static final int MAX_KEYS = 10_000;
 
     /** Returns what releases the lock. */
-    Runnable acquire() {
+    Runnable acquire(Consumer<LockRequest> ifUnavailable) {
         LockId id = tryAcquire();
+        if (id == null) {
+            ifUnavailable.accept(bounded());
+        }
         return id == null
                 ? this::clearLater
                 : () -> store.locks()
@@ -35,7 +39,7 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
     }
 
     void invalidate() {
-        acquire().run();
+        acquire(request -> {}).run();
     }
 
     /** Takes a new lock, because the transaction's own may have expired while it waited for the database. */
@@ -62,12 +66,16 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
         }
         LockId id = store.newLockId();
         try {
-            (changes.keys().size() > MAX_KEYS ? changes.byRole() : changes)
-                    .acquire(store, id, store.locks().timeoutMillis(), role -> {});
+            bounded()
+                    .acquire(store, id, () -> false, role -> {});
             return id;
         } catch (StoreException | CacheException e) {
             store.locks().abandon(id);
             return null;
         }
+    }
+
+    private LockRequest bounded() {
+        return changes.keys().size() > MAX_KEYS ? changes.byRole() : changes;
     }
 }

@@ -76,7 +76,7 @@ public final class SessionLocks {
         this.batch = new BatchLimiter(session, items);
         this.rows = new SessionRows(session);
         this.lock = new TransactionLock(
-                session, store, this::allLocks, role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
+                session, store, connection, this::allLocks, role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
     }
 
     public SessionRows rows() {
@@ -191,7 +191,7 @@ public final class SessionLocks {
         try {
             locking.run();
             if (!locks.keys().isEmpty() || !locks.roleLocks().isEmpty()) {
-                lock.acquireOrPostpone(locks, connection.get());
+                lock.acquireOrPostpone(locks);
             }
             if (purpose == Purpose.WRITE || hasChanged()) {
                 registerForCompletion();
@@ -397,7 +397,7 @@ public final class SessionLocks {
             return;
         }
         try {
-            lock.acquireOrPostpone(new LockRequest(List.of(place), Map.of(), List.of()), connection.get());
+            lock.acquireOrPostpone(new LockRequest(List.of(place), Map.of(), List.of()));
         } catch (CacheException e) {
             revert(() -> {
                 items.remove(place);
@@ -485,6 +485,7 @@ public final class SessionLocks {
         session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {
+                lock.restoreOutbox();
                 discardFillsIfAborted();
             }
 
@@ -551,7 +552,7 @@ public final class SessionLocks {
     /** Locks the deferred changes while a statement commits them, and returns what to run after it. */
     Runnable lockForImplicitCommit() {
         return timing == LockTiming.DEFERRED && purpose == Purpose.WRITE && hasChanged()
-                ? repair().acquire()
+                ? repair().acquire(lock::recordUnderLease)
                 : () -> {};
     }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
@@ -31,6 +32,7 @@ final class TransactionLock {
 
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
+    private final Supplier<SessionConnection> connection;
     private final Supplier<LockRequest> allLocks;
     private final Consumer<RoleHandle> onCoarsened;
     private final LockShape shape;
@@ -67,10 +69,11 @@ final class TransactionLock {
     TransactionLock(
             SharedSessionContractImplementor session,
             StoreConnection store,
-            Supplier<LockRequest> allLocks,
+Supplier<SessionConnection> connection, Supplier<LockRequest> allLocks,
             Consumer<RoleHandle> onCoarsened) {
         this.session = session;
         this.store = store;
+        this.connection = connection;
         this.allLocks = allLocks;
         this.onCoarsened = onCoarsened;
         this.shape = new LockShape(store.locks().predictor());
@@ -88,7 +91,7 @@ final class TransactionLock {
     void beforeStatement() {
         if (store.store().isClustered()
                 && shape.beforeStatement()
-                && early == null
+                && early == null && !store.lease().bypassesStore()
                 && store.store().outage() == null) {
             LockRequest all = allLocks.get();
             if (all.hasOnlyKeys() && all.regions().stream().allMatch(RegionHandle::isOpen)) {
@@ -98,19 +101,19 @@ final class TransactionLock {
     }
 
     /** Adds to the lock of a session whose commit Hibernate does not announce: at the barrier if possible, and otherwise now. */
-    void acquireOrPostpone(LockRequest request, SessionConnection connection) {
-        CommitBarrier barrier = connection.barrier();
+    void acquireOrPostpone(LockRequest request) {
+        CommitBarrier barrier = connection.get().barrier();
         if (barrier.isOpen()
                 && !needsRelease()
                 && session.isTransactionInProgress()
-                && !connection.isExposed()
-                && store.store().outage() == null
-                && (store.outbox() == null || barrier.isCommittedBy(session))) {
+                && !connection.get().isExposed()
+                && mayFailAt(barrier)) {
+            ReadView view = connection.get().view();
             request.keys().forEach(this::defer);
-            request.keys().forEach(connection.view()::onFlush);
+            request.keys().forEach(view::onFlush);
             request.roleLocks().forEach((role, extent) -> {
                 if (RoleLock.ALL.equals(extent)) {
-                    connection.view().onFlush(FlushedKeys.allOf(role));
+                    view.onFlush(FlushedKeys.allOf(role));
                 }
             });
             isPostponed = true;
@@ -120,6 +123,13 @@ final class TransactionLock {
         } else {
             acquireOrProceed(request);
         }
+    }
+
+    /** Returns whether the failure policy can wait for the barrier. With a lease it should, because the outbox blocks all renewals. */
+    private boolean mayFailAt(CommitBarrier barrier) {
+        return store.lease().coversCommits()
+                ? barrier.committer() != null
+                : store.store().outage() == null && (store.outbox() == null || barrier.committer() == session);
     }
 
     private void acquirePostponed() {
@@ -159,7 +169,7 @@ final class TransactionLock {
         markFirstRequest();
         try {
             for (LockRequest part : allLocks.get().split(KEYS_PER_COMMAND)) {
-                acquire(lock, part, null);
+                acquire(lock, part, null, () -> false);
             }
         } catch (StoreException | CacheException e) {
             store.locks().abandon(lock);
@@ -213,7 +223,7 @@ final class TransactionLock {
         LockId id = store.newLockId();
         markFirstRequest();
         try {
-            acquire(id, allLocks.get(), null);
+            acquire(id, allLocks.get(), null, store.lease()::bypassesStore);
             lock = id;
             return true;
         } catch (StoreException e) {
@@ -245,10 +255,11 @@ final class TransactionLock {
             markFirstRequest();
         }
         try {
-            List<ConflictCheck> failed = acquire(id, request, sent);
+            List<ConflictCheck> failed = acquire(id, request, sent, this::prefersOutbox);
             long generation = store.generation();
             if (!isFirst && generation != lockGeneration) {
-                acquire(id, allLocks.get(), null); // a restarted store knows only the keys of the last request
+                // A restarted store knows only the keys of the last request.
+acquire(id, allLocks.get(), null, this::prefersOutbox);
                 lockGeneration = generation;
             }
             return failed;
@@ -277,18 +288,49 @@ final class TransactionLock {
         }
     }
 
+    /** Without a transaction the outbox rejects the change, which had better wait for a failover. */
+    private boolean prefersOutbox() {
+        return store.lease().bypassesStore(this::hasSnapshot) && outboxSession().isTransactionInProgress();
+    }
+
+    private boolean hasSnapshot() {
+        return connection.get().view().isolation().actualRule().hasSnapshot();
+    }
+
+    /** A child session may be closed by the commit. */
+    private SharedSessionContractImplementor outboxSession() {
+        return store.lease().coversCommits()
+                ? Objects.requireNonNullElse(connection.get().barrier().committer(), session)
+                : session;
+    }
+
+    /** With a lease, writes changes to the outbox that are about to commit without a lock. */
+    void recordUnderLease(LockRequest changes) {
+        Outbox outbox = store.outbox();
+        if (outbox != null && store.lease().coversCommits() && outboxSession().isOpenOrWaitingForAutoClose()) {
+            writeTo(outbox, changes);
+        }
+    }
+
+    /** Writes the outbox again before a commit, because the application may have rolled back to a savepoint, and then changed the same keys. */
+    void restoreOutbox() {
+        if (unlocked != null && connection.get().isExposed()) {
+            recordUnderLease(allLocks.get());
+        }
+    }
+
     private void markFirstRequest() {
         lockGeneration = store.generation();
         lockedAtNanos = System.nanoTime();
     }
 
-    private List<ConflictCheck> acquire(LockId id, LockRequest request, @Nullable EarlyLock sent) {
+    private List<ConflictCheck> acquire(LockId id, LockRequest request, @Nullable EarlyLock sent, BooleanSupplier givesUp) {
         long began = System.nanoTime();
         lastRequestNanos = began;
         try {
-            return sent != null && sent.satisfies(request)
+            return sent != null && sent.satisfies(request, givesUp)
                     ? List.of()
-                    : request.acquire(store, id, timeoutMillis(), onCoarsened);
+                    : request.acquire(store, id, givesUp, onCoarsened);
         } catch (StoreException e) {
             hasFailed = true;
             throw e;
@@ -301,6 +343,8 @@ final class TransactionLock {
         Outbox outbox = store.outbox();
         if (outbox != null) {
             writeTo(outbox, request);
+        } else if (store.lease().coversCommits()) {
+            throw new CacheException("the second-level cache did not acknowledge this change, and the outbox has not started yet; retry after the startup");
         }
         if (unlocked == null) {
             unlocked = store.beginUnlockedWrite();
@@ -309,13 +353,13 @@ final class TransactionLock {
     }
 
     private void writeTo(Outbox outbox, LockRequest request) {
-        if (!session.isTransactionInProgress()) {
+        if (!outboxSession().isTransactionInProgress()) {
             throw new CacheException(
                     "the second-level cache did not acknowledge this change, and the outbox cannot record it without a"
                             + " transaction; retry in a transaction (setting " + RegionSettings.PREFIX
                             + "on-unavailable)");
         }
-        outbox.write(session, request.toOutboxItems());
+        outbox.write(outboxSession(), request.toOutboxItems());
     }
 
     /** Completes an unlocked write, and forgets the lock, which the caller has released. */

@@ -1,0 +1,79 @@
+package io.concordcache.hibernate.outbox;
+
+import io.concordcache.hibernate.ForwardingStore;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Stands for a cluster whose writes and probes hang, without ever timing out. Its reads go on, as they do under a read lease. */
+final class HangingStore extends ForwardingStore {
+    private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
+    private volatile Predicate<Command> trigger = command -> false;
+    private volatile String outage;
+
+    HangingStore(CacheStore store) {
+        super(store);
+    }
+
+    synchronized void hang() {
+        if (resumed.isDone()) {
+            resumed = new CompletableFuture<>();
+        }
+    }
+
+    void hangAt(Class<? extends Command> kind) {
+        trigger = kind::isInstance;
+    }
+
+    /** Fails all further calls at once, as the circuit breaker does. */
+    void cutOff() {
+        outage = "no quorum is reachable";
+    }
+
+    void resume() {
+        trigger = command -> false;
+        outage = null;
+        resumed.complete(null);
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> submit(Command command) {
+        if (trigger.test(command)) {
+            hang();
+        }
+        return outage != null
+                ? CompletableFuture.failedFuture(new StoreUnavailableException(outage))
+                : resumed.thenCompose(none -> super.submit(command));
+    }
+
+    @Override
+    public Outcome execute(Command command) {
+        return Answers.await(submit(command), operationTimeout()).get(0);
+    }
+
+    @Override
+    public void checkLinearizableRead(Duration timeout) {
+        resumed.join();
+    }
+
+    @Override
+    public String outage() {
+        return outage;
+    }
+
+    @Override
+    public boolean isClustered() {
+        return true;
+    }
+
+    @Override
+    public Duration operationTimeout() {
+        return Duration.ofHours(1);
+    }
+}
