@@ -29,7 +29,8 @@ public final class Connections {
     }
 
     /** Runs a statement with a query timeout. Restores the previous one, because H2 applies it to the whole connection. */
-    public static <T> T withTimeout(Connection connection, String sql, int seconds, StatementWork<T> work) throws SQLException {
+    public static <T> T withTimeout(Connection connection, String sql, int seconds, StatementWork<T> work)
+            throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             int before = statement.getQueryTimeout();
             statement.setQueryTimeout(seconds);
@@ -70,6 +71,13 @@ public final class Connections {
             throws SQLException {
         JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
         Connection connection = access.obtainConnection();
+        if (connection == inUse) { // the session may have released it meanwhile; a pool then has another
+            try {
+                connection = access.obtainConnection();
+            } finally {
+                access.releaseConnection(inUse);
+            }
+        }
         if (connection == inUse) {
             access.releaseConnection(connection);
             throw new SQLException("the data source has returned a connection that a session may be using");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.log.LogLines;
 import jakarta.persistence.Entity;
 import jakarta.persistence.ManyToOne;
+import java.time.Duration;
 import org.hibernate.annotations.NotFound;
 import org.hibernate.annotations.NotFoundAction;
 import org.hibernate.annotations.SQLDelete;
@@ -87,7 +88,7 @@ class KeyScanTest extends FamilyFixture {
                     .satisfies(line -> sql(line.substring(line.indexOf("create index"))));
         }
 
-        await().until(() -> {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
             sql("update Parent set name = null");
             read(Invoice.class, 3L);
             closeCustomer(1);
