@@ -42,7 +42,12 @@ final class LazyMapping {
             result = new Result(
                     mapping,
                     new DatabaseProbe(factory, mapping, settings, replicas),
-                    WatchedTableSelector.select(metadata, factory, mapping, settings, Set.of(OutboxRow.class.getName(), LeaseRow.class.getName())));
+                    WatchedTableSelector.select(
+                            metadata,
+                            factory,
+                            mapping,
+                            settings,
+                            Set.of(OutboxRow.class.getName(), LeaseRow.class.getName())));
             metadata = null;
         }
         return Objects.requireNonNull(result);

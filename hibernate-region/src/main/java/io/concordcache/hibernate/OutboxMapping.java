@@ -37,9 +37,11 @@ public final class OutboxMapping implements AdditionalMappingContributor {
         }
     }
 
-    private static void map(Class<?> entity, AdditionalMappingContributions contributions, InFlightMetadataCollector metadata) {
+    private static void map(
+            Class<?> entity, AdditionalMappingContributions contributions, InFlightMetadataCollector metadata) {
         contributions.contributeEntity(entity);
         // Quarkus generates proxies at build time, when it does not know this entity.
-        metadata.addSecondPass(entities -> metadata.getEntityBinding(entity.getName()).setLazy(false));
+        metadata.addSecondPass(
+                entities -> metadata.getEntityBinding(entity.getName()).setLazy(false));
     }
 }

@@ -11,6 +11,7 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +141,29 @@ class JtaTest {
                 }
             }
             await().until(() -> name(connected).equals("new"));
+        }
+    }
+
+    @Test
+    void withTheOutboxLeaseOthersSeeACommitAtOnceAlthoughItsSessionWasClosed() throws Exception {
+        Map<String, String> lease = Map.of(
+                "hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
+        OutageStore cut = new OutageStore(store);
+        try (SessionFactory behind = database.open(settings(cut, true, lease));
+                SessionFactory connected = database.open(settings(store, false, lease))) {
+            cut.startOutage();
+            for (String kind : List.of("stateful", "stateless")) {
+                await().atMost(Duration.ofMinutes(1)).until(() -> selects(connected, () -> name(connected)) == 0);
+                manager.begin();
+                participant(true);
+                if (kind.equals("stateful")) {
+                    behind.inSession(session -> session.find(Item.class, 1L).name = kind);
+                } else {
+                    behind.inStatelessSession(session -> session.update(new Item(1, kind)));
+                }
+                manager.commit();
+                assertThat(name(connected)).isEqualTo(kind);
+            }
         }
     }
 

@@ -314,7 +314,7 @@ class UnavailableTest {
     @Test
     void theOutboxTableMayBeCreatedManually() throws IOException {
         String documents = Files.readString(
-                Path.of("").toAbsolutePath().getParent().resolve("docs").resolve("hibernate.md"));
+                Path.of("").toAbsolutePath().getParent().resolve("docs").resolve("outbox.md"));
         int begin = documents.indexOf("create table concord_outbox");
         String table = documents.substring(begin, documents.indexOf("```", begin));
         open(Map.of());

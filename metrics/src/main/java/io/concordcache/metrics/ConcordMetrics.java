@@ -184,7 +184,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
         private final Map<RoleSeries, List<Meter>> roleMeters = new HashMap<>();
         private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
-private final Map<OutboxLeases, List<Meter>> leaseMeters = new HashMap<>();
+        private final Map<OutboxLeases, List<Meter>> leaseMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
         private final RoleClearMeters roleClears;
@@ -476,8 +476,11 @@ private final Map<OutboxLeases, List<Meter>> leaseMeters = new HashMap<>();
                     sqlChangeMeters,
                     changes.status() == null ? Set.of() : Set.of(changes),
                     sources -> new SqlChangeMeters(sources, tags).register(registry));
-OutboxLeases leases = StoreInstruments.of(store).outboxLeases();
-syncMeters(leaseMeters, leases.isEmpty() ? Set.of() : Set.of(leases), all -> new OutboxLeaseMeters(all, tags).register(registry));
+            OutboxLeases leases = StoreInstruments.of(store).outboxLeases();
+            syncMeters(
+                    leaseMeters,
+                    leases.isEmpty() ? Set.of() : Set.of(leases),
+                    all -> new OutboxLeaseMeters(all, tags).register(registry));
         }
 
         private List<Meter> bindRole(RoleSeries series) {
@@ -652,8 +655,8 @@ syncMeters(leaseMeters, leases.isEmpty() ? Set.of() : Set.of(leases), all -> new
             cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
             partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));
             shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
-leaseMeters.values().forEach(meters -> meters.forEach(registry::remove));
-sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            leaseMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             roleMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));

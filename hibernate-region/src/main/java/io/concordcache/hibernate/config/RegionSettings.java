@@ -105,7 +105,8 @@ public record RegionSettings(
         Duration lockTimeout,
         boolean awaitUnlock,
         @Nullable Duration readTimeout,
-        Duration outboxPoll, boolean outboxLease,
+        Duration outboxPoll,
+        boolean outboxLease,
         SqlChangeSettings sqlChanges,
         VerifySettings verify,
         String namespace,
@@ -191,7 +192,8 @@ public record RegionSettings(
                 parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
-parseOutboxLease(ours), parseSqlChanges(ours),
+                parseOutboxLease(ours),
+                parseSqlChanges(ours),
                 new VerifySettings(
                         parse(ours, VERIFY, 0.0, VerifySettings::parseShare, "off, or a share such as 0.1% or 100%"),
                         parseEnum(ours, ON_WRONG_HIT, VerifySettings.Reaction.LOG)),
@@ -255,17 +257,20 @@ parseOutboxLease(ours), parseSqlChanges(ours),
     private static boolean parseOutboxLease(Map<String, Object> ours) {
         boolean isOn = parse(ours, OUTBOX_LEASE, false, Switches::parse, "true or false");
         if (isOn && parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL) == LockFailurePolicy.DEGRADE) {
-            throw new CacheException(PREFIX + OUTBOX_LEASE + " cannot protect the commits of on-unavailable=degrade; set on-unavailable=outbox");
+            throw new CacheException(PREFIX + OUTBOX_LEASE
+                    + " cannot protect the commits of on-unavailable=degrade; set on-unavailable=outbox");
         }
         if (isOn && ours.get(OUTBOX_POLL) != null) {
-            throw new CacheException(PREFIX + OUTBOX_POLL + " has no effect with " + OUTBOX_LEASE + ", whose renewals read the outbox; remove it");
+            throw new CacheException(PREFIX + OUTBOX_POLL + " has no effect with " + OUTBOX_LEASE
+                    + ", whose renewals read the outbox; remove it");
         }
         return isOn;
     }
 
     /** Returns whether the properties switch the outbox lease on. Validates only that setting. */
     public static boolean usesOutboxLease(Map<String, Object> all) {
-        return parseOutboxLease(Map.of(OUTBOX_LEASE, Objects.requireNonNullElse(all.get(PREFIX + OUTBOX_LEASE), false)));
+        return parseOutboxLease(
+                Map.of(OUTBOX_LEASE, Objects.requireNonNullElse(all.get(PREFIX + OUTBOX_LEASE), false)));
     }
 
     /** Returns false if this node, or others that it expects, may commit without a soft lock. */

@@ -38,7 +38,8 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
     static LeaseDialect of(Connection connection, List<String> tables, Duration maxIdle) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String product = database.getDatabaseProductName();
-        if (!product.equals("PostgreSQL") && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+        if (!product.equals("PostgreSQL")
+                && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
             throw refusal("the pool's connections are at READ UNCOMMITTED", "use READ COMMITTED");
         }
         return switch (product) {
@@ -54,7 +55,8 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
         String setting = "'idle_in_transaction_session_timeout'";
         String limit = "'" + maxIdle.toMillis() + "ms'";
         return new LeaseDialect(
-                " for share", " limit 1",
+                " for share",
+                " limit 1",
                 ", case when current_setting(" + setting + ")::interval not between '1ms' and " + limit
                         + " then set_config(" + setting + ", " + limit + ", true) end",
                 true);
@@ -69,14 +71,19 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
                 "show variables where variable_name in ('wsrep_on', 'group_replication_single_primary_mode', 'innodb_snapshot_isolation')",
                 List.of(),
                 row -> variables.put(row.getString(1), row.getString(2)));
-        if ("ON".equals(variables.get("wsrep_on")) || "OFF".equals(variables.get("group_replication_single_primary_mode"))) {
-            throw refusal("the database has several primaries, which do not share row locks", "use one with a single primary");
+        if ("ON".equals(variables.get("wsrep_on"))
+                || "OFF".equals(variables.get("group_replication_single_primary_mode"))) {
+            throw refusal(
+                    "the database has several primaries, which do not share row locks",
+                    "use one with a single primary");
         }
         for (String table : tables) {
             Connections.forEachRow(connection, "show create table " + table, List.of(), row -> {
                 Matcher engine = OTHER_ENGINE.matcher(row.getString(2));
                 if (engine.find()) {
-                    throw refusal(table + " has the storage engine " + engine.group(1), "run 'alter table " + table + " engine = InnoDB'");
+                    throw refusal(
+                            table + " has the storage engine " + engine.group(1),
+                            "run 'alter table " + table + " engine = InnoDB'");
                 }
             });
         }
@@ -90,7 +97,11 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
             throw untested("H2 " + database.getDatabaseProductVersion());
         }
         boolean hasWait = database.getDatabaseMajorVersion() > 2 || database.getDatabaseMinorVersion() >= 2;
-        return new LeaseDialect(" for update" + (hasWait ? " wait " + OutboxTable.QUERY_TIMEOUT_SECONDS : ""), " fetch first row only", "", true);
+        return new LeaseDialect(
+                " for update" + (hasWait ? " wait " + OutboxTable.QUERY_TIMEOUT_SECONDS : ""),
+                " fetch first row only",
+                "",
+                true);
     }
 
     private static void checkVersion(Connection connection) throws SQLException {
@@ -102,11 +113,13 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
     }
 
     private static CacheException untested(String product) {
-        return refusal("it relies on row locks that are not tested on " + product, "use PostgreSQL, MySQL, MariaDB or H2 2");
+        return refusal(
+                "it relies on row locks that are not tested on " + product, "use PostgreSQL, MySQL, MariaDB or H2 2");
     }
 
     static CacheException refusal(String cause, String remedy) {
-        return new CacheException(SETTING + " cannot be used, because " + cause + "; " + remedy + ", or remove the setting (see docs/outbox.md)");
+        return new CacheException(SETTING + " cannot be used, because " + cause + "; " + remedy
+                + ", or remove the setting (see docs/outbox.md)");
     }
 
     /** Returns whether a statement has failed because a row is newer than its snapshot. MariaDB reports that with a general SQL state. */

@@ -18,11 +18,13 @@ final class LeaseRenewer implements OutboxLease.Database {
     /** In each interval. The second follows a replay, or a conflict with another node's renewal. */
     private static final int ATTEMPTS = 3;
 
+    private static final String SILENT = "the store does not respond. Check its health and the network";
     private static final String BLOCKED =
             "the database is slow, or a transaction has locked the lease. Look for an instance that is frozen or cannot reach the store, and stop it";
     private static final String REPLAYING =
             "the outbox is being replayed. If that lasts, look for an instance that cannot reach the store, and stop it";
-    private static final String LATE = "a renewal was late. Check the database's response time, and this instance's CPU load and GC pauses";
+    private static final String LATE =
+            "a renewal was late. Check the database's response time, and this instance's CPU load and GC pauses";
 
     private final SecureRandom tokens = new SecureRandom();
     private final OutboxLease lease = new OutboxLease(System::nanoTime, tokens::nextLong);
@@ -49,6 +51,7 @@ final class LeaseRenewer implements OutboxLease.Database {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
                 if (probe.isSilentFor(INTERVAL)) {
+                    step = SILENT;
                     observeToken();
                     return;
                 }
@@ -60,7 +63,9 @@ final class LeaseRenewer implements OutboxLease.Database {
                 }
             } catch (SQLException | RuntimeException e) {
                 LOG.debug("Renewing the outbox lease failed", e);
-                failure = e instanceof SQLException sql && ReservedConnection.isContention(sql) ? BLOCKED : "a renewal failed: " + e.getMessage();
+                failure = e instanceof SQLException sql && ReservedConnection.isContention(sql)
+                        ? BLOCKED
+                        : "a renewal failed: " + e.getMessage();
                 if (!(e instanceof SQLException sql && LeaseDialect.isConflict(sql))) {
                     return;
                 }
@@ -100,7 +105,7 @@ final class LeaseRenewer implements OutboxLease.Database {
     /** Returns the likely cause of an expired lease, with the remedy. */
     String obstacle() {
         if (probe.isSilentFor(INTERVAL)) {
-            return "the store does not respond. Check its health and the network";
+            return SILENT;
         }
         return connection.isWaiting()
                 ? "the pool has not replaced the lease's connection. Check the database and the pool's size"

@@ -54,6 +54,9 @@ public final class LeaseService implements AutoCloseable {
     /** The cause in the last warning, until the lease is held again. */
     private volatile @Nullable String reported;
 
+    /** The cause at the last check. A recovery passes through several steps, which deserve no warning unless they last. */
+    private volatile @Nullable String previous;
+
     private record Installation(LeaseDialect dialect, LeaseStatements statements, LeaseRenewer renewer) {}
 
     public LeaseService(SessionFactoryImplementor factory, StoreConnection store, RegionSettings settings) {
@@ -71,14 +74,16 @@ public final class LeaseService implements AutoCloseable {
      * @throws CacheException if the lease would be unsafe, or cannot be written. This service is then closed
      */
     public void start(OutboxTable outbox, EntityPersister row) {
-        Installation found = await(renewals.submit(() -> install(outbox, row))); // this thread may be in the application's transaction
+        Installation found = await(
+                renewals.submit(() -> install(outbox, row))); // this thread may be in the application's transaction
         OutboxLease lease = found.renewer.lease();
         OutboxLeases meters = StoreInstruments.of(store.store()).outboxLeases();
         registration = meters.add(lease::isHeld);
         if (settings.onUnavailable() == LockFailurePolicy.OUTBOX) {
             store.setOutbox(new LeasedOutbox(outbox, found.statements, lease, meters));
         }
-        store.lease().attach(lease::isHeld, () -> probe.isSilentFor(OutboxLease.DURATION), found.dialect.abortsSnapshots());
+        store.lease()
+                .attach(lease::isHeld, () -> probe.isSilentFor(OutboxLease.DURATION), found.dialect.abortsSnapshots());
         repeat(monitors, probe::run, Duration.ZERO);
         BestEffort.await(CompletableFuture.runAsync(found.renewer::run, renewals));
         repeat(renewals, found.renewer::run, LeaseRenewer.INTERVAL);
@@ -95,7 +100,8 @@ public final class LeaseService implements AutoCloseable {
                     "the data source routes to several databases",
                     "set " + RegionSettings.PREFIX + "database if they are a primary and its replicas");
         }
-        List<String> tables = List.of(outbox.name(), row.getIdentifierTableDetails().getTableName());
+        List<String> tables =
+                List.of(outbox.name(), row.getIdentifierTableDetails().getTableName());
         LeaseDialect dialect = connection.run(
                 jdbc -> LeaseDialect.of(jdbc, tables, settings.lockTimeout().plus(OutboxLease.DURATION)));
         connection.checkPoolSize();
@@ -116,12 +122,15 @@ public final class LeaseService implements AutoCloseable {
             failure = cause instanceof CacheException refusal
                     ? refusal
                     : new CacheException(
-                            LeaseDialect.SETTING + " needs write access to the tables concord_lease and concord_outbox on the primary database;"
-                                    + " create them with hibernate.hbm2ddl.auto or as shown in docs/outbox.md: " + cause.getMessage(),
+                            LeaseDialect.SETTING
+                                    + " needs write access to the tables concord_lease and concord_outbox on the primary database;"
+                                    + " create them with hibernate.hbm2ddl.auto or as shown in docs/outbox.md: "
+                                    + cause.getMessage(),
                             cause);
         } catch (TimeoutException e) {
             failure = LeaseDialect.refusal(
-                    "the pool has not provided two working connections in " + START_TIMEOUT_SECONDS + " s", "check the database and the pool's size");
+                    "the pool has not provided two working connections in " + START_TIMEOUT_SECONDS + " s",
+                    "check the database and the pool's size");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             failure = new CacheException("interrupted while starting " + LeaseDialect.SETTING, e);
@@ -140,7 +149,8 @@ public final class LeaseService implements AutoCloseable {
                 // The heap may be full, so logging could fail too. The next run tries again.
             }
         };
-        var unused = executor.scheduleWithFixedDelay(guarded, firstDelay.toMillis(), LeaseRenewer.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = executor.scheduleWithFixedDelay(
+                guarded, firstDelay.toMillis(), LeaseRenewer.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void report(LeaseRenewer renewer) {
@@ -150,10 +160,11 @@ public final class LeaseService implements AutoCloseable {
                 LOG.info("The outbox lease is held again, and hits resume");
             }
             reported = null;
-        } else if (!cause.equals(reported) && warnings.tryAcquire()) {
+        } else if ((reported == null || (cause.equals(previous) && !cause.equals(reported))) && warnings.tryAcquire()) {
             reported = cause;
             LOG.warn("The outbox lease has expired, so this instance reads from the database: {}", cause);
         }
+        previous = cause;
     }
 
     /** Waits briefly until the connection is back in the pool. An interrupt could close an embedded database's file. */

@@ -34,7 +34,9 @@ final class LeasedOutbox implements Outbox {
             if (!SessionInternals.usesJta(session) && connection.getAutoCommit()) {
                 throw new SQLException("the transaction's connection is in auto-commit mode");
             }
-            long token = statements.lockToken(connection).orElseThrow(() -> new SQLException("the lease's table has no row"));
+            long token = statements
+                    .lockToken(connection)
+                    .orElseThrow(() -> new SQLException("the lease's table has no row"));
             waitUntil(lease.observe(token));
             table.insert(connection, items);
             outcome = OutboxLeases.WriteOutcome.WRITTEN;
@@ -47,7 +49,8 @@ final class LeasedOutbox implements Outbox {
             session.markForRollbackOnly(); // MariaDB has rolled back, and would begin a new transaction
             throw new CacheException(
                     "the second-level cache did not acknowledge this transaction's changes, and " + cause
-                            + ". It must be rolled back; retry the transaction (setting " + LeaseDialect.SETTING + "): " + e.getMessage(),
+                            + ". It must be rolled back; retry the transaction (setting " + LeaseDialect.SETTING + "): "
+                            + e.getMessage(),
                     e);
         } finally {
             meters.record(outcome);

@@ -36,7 +36,8 @@ public final class PolledOutbox implements Outbox {
     }
 
     /** Starts polling, or throws a {@link CacheException} if the table cannot be read. */
-    public static Outbox start(SessionFactoryImplementor factory, OutboxTable table, StoreConnection store, Duration interval) {
+    public static Outbox start(
+            SessionFactoryImplementor factory, OutboxTable table, StoreConnection store, Duration interval) {
         PolledOutbox outbox = new PolledOutbox(factory, table, store);
         table.checkExists(outbox::inPool, "on-unavailable=outbox");
         long millis = interval.toMillis();

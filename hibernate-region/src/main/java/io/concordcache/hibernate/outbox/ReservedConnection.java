@@ -131,7 +131,7 @@ final class ReservedConnection implements AutoCloseable {
         connection = null;
         try {
             try {
-endTransaction(reserved, hadAutoCommit);
+                endTransaction(reserved, hadAutoCommit);
                 var unused = setNetworkTimeout(reserved, previousTimeoutMillis);
             } finally {
                 pool.releaseConnection(reserved);

@@ -97,7 +97,8 @@ final class CommitBarrier {
     }
 
     /** Returns a session on the connection that is certain to be open at the commit, or null. */
-    @Nullable SharedSessionContractImplementor committer() {
+    @Nullable
+    SharedSessionContractImplementor committer() {
         return SessionInternals.usesJta(owner) ? null : owner;
     }
 

@@ -80,8 +80,7 @@ final class EarlyLock {
         try {
             return needed.hasOnlyKeys()
                     && needed.keys().equals(keys)
-                    && store.lease().await(outcomes, givesUp)
-                            .held()
+                    && store.lease().await(outcomes, givesUp).held()
                     && generation == store.generation();
         } catch (RequestRejectedException e) {
             return false; // an ordinary request can fall back to coarser locks

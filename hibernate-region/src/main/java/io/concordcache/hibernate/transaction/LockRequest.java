@@ -144,7 +144,8 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                                                 .map(ConflictCheck::toCommand)
                                                 .toList()
                                         : List.of()),
-failed, givesUp);
+                        failed,
+                        givesUp);
     }
 
     List<Outbox.Item> toOutboxItems() {

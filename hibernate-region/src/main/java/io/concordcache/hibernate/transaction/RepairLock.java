@@ -66,8 +66,7 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
         }
         LockId id = store.newLockId();
         try {
-            bounded()
-                    .acquire(store, id, () -> false, role -> {});
+            bounded().acquire(store, id, () -> false, role -> {});
             return id;
         } catch (StoreException | CacheException e) {
             store.locks().abandon(id);

@@ -371,6 +371,9 @@ public final class SessionLocks {
             finishChange(place);
             return;
         }
+        if (timing == LockTiming.COMMITTING && !session.isTransactionInProgress()) {
+            return; // the second call for a child session's change, which that session has locked
+        }
         lockSpace(timestamps, space);
         reportedSpaces.add(place);
         if (timing == LockTiming.PER_CHANGE) {

@@ -69,7 +69,8 @@ final class TransactionLock {
     TransactionLock(
             SharedSessionContractImplementor session,
             StoreConnection store,
-Supplier<SessionConnection> connection, Supplier<LockRequest> allLocks,
+            Supplier<SessionConnection> connection,
+            Supplier<LockRequest> allLocks,
             Consumer<RoleHandle> onCoarsened) {
         this.session = session;
         this.store = store;
@@ -91,7 +92,8 @@ Supplier<SessionConnection> connection, Supplier<LockRequest> allLocks,
     void beforeStatement() {
         if (store.store().isClustered()
                 && shape.beforeStatement()
-                && early == null && !store.lease().bypassesStore()
+                && early == null
+                && !store.lease().bypassesStore()
                 && store.store().outage() == null) {
             LockRequest all = allLocks.get();
             if (all.hasOnlyKeys() && all.regions().stream().allMatch(RegionHandle::isOpen)) {
@@ -259,7 +261,7 @@ Supplier<SessionConnection> connection, Supplier<LockRequest> allLocks,
             long generation = store.generation();
             if (!isFirst && generation != lockGeneration) {
                 // A restarted store knows only the keys of the last request.
-acquire(id, allLocks.get(), null, this::prefersOutbox);
+                acquire(id, allLocks.get(), null, this::prefersOutbox);
                 lockGeneration = generation;
             }
             return failed;
@@ -324,7 +326,8 @@ acquire(id, allLocks.get(), null, this::prefersOutbox);
         lockedAtNanos = System.nanoTime();
     }
 
-    private List<ConflictCheck> acquire(LockId id, LockRequest request, @Nullable EarlyLock sent, BooleanSupplier givesUp) {
+    private List<ConflictCheck> acquire(
+            LockId id, LockRequest request, @Nullable EarlyLock sent, BooleanSupplier givesUp) {
         long began = System.nanoTime();
         lastRequestNanos = began;
         try {
@@ -344,7 +347,8 @@ acquire(id, allLocks.get(), null, this::prefersOutbox);
         if (outbox != null) {
             writeTo(outbox, request);
         } else if (store.lease().coversCommits()) {
-            throw new CacheException("the second-level cache did not acknowledge this change, and the outbox has not started yet; retry after the startup");
+            throw new CacheException(
+                    "the second-level cache did not acknowledge this change, and the outbox has not started yet; retry after the startup");
         }
         if (unlocked == null) {
             unlocked = store.beginUnlockedWrite();

@@ -27,7 +27,9 @@ class H2LeaseTest extends LeaseContract {
                         session -> session.find(Product.class, 1L).code,
                         session -> List.copyOf(session.find(Product.class, 1L).tags),
                         session -> session.bySimpleNaturalId(Product.class).getReference("old") != null,
-                        session -> session.createSelectionQuery("select code from Product", String.class).setCacheable(true).list())
+                        session -> session.createSelectionQuery("select code from Product", String.class)
+                                .setCacheable(true)
+                                .list())
                 .map(read -> instance.factory().fromSession(read))
                 .toList();
     }
@@ -157,7 +159,8 @@ class H2LeaseTest extends LeaseContract {
 
         writer.factory().inTransaction(session -> {
             session.find(Stock.class, 1L).amount = 1;
-            session.doWork(connection -> connection.createStatement().execute("select 1 from concord_lease for update wait 60"));
+            session.doWork(connection ->
+                    connection.createStatement().execute("select 1 from concord_lease for update wait 60"));
             Thread.currentThread().interrupt();
         });
 
@@ -192,10 +195,10 @@ class H2LeaseTest extends LeaseContract {
         sql("alter table concord_lease rename to elsewhere", "update Stock set amount = 9");
         eventually().until(() -> !meters.areHeld());
 
-        only.factory().inSession(session -> {
-            session.setCacheMode(CacheMode.REFRESH);
-            session.find(Stock.class, 1L);
-        });
+        only.factory()
+                .inSession(session -> session.createSelectionQuery("from Stock", Stock.class)
+                        .setCacheMode(CacheMode.REFRESH)
+                        .list());
 
         sql("alter table elsewhere rename to concord_lease");
         only.awaitHit(1, 9);

@@ -16,6 +16,7 @@ final class HangingStore extends ForwardingStore {
     private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
     private volatile Predicate<Command> trigger = command -> false;
     private volatile String outage;
+    private volatile Runnable listener = () -> {};
 
     HangingStore(CacheStore store) {
         super(store);
@@ -40,6 +41,13 @@ final class HangingStore extends ForwardingStore {
         trigger = command -> false;
         outage = null;
         resumed.complete(null);
+        listener.run();
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable onChange) {
+        listener = onChange;
+        return () -> {};
     }
 
     @Override

@@ -51,10 +51,14 @@ abstract class LeaseContract extends LeaseFixture {
 
         try (StatelessSession session = frozen.factory().openStatelessSession()) {
             writeWithoutCommit(session, 1, 7);
-            assertThat(Databases.selects(other.factory(), () -> other.amount(1))).isOne();
+            assertThat(Databases.selects(other.factory(), () -> other.amount(1)))
+                    .isOne();
             other.setAmount(2, 5);
-            eventually().until(() -> log.all().stream().anyMatch(line -> line.contains("a transaction has locked the lease")));
-            assertThat(Databases.selects(other.factory(), () -> other.amount(1))).isOne();
+            eventually()
+                    .until(() ->
+                            log.all().stream().anyMatch(line -> line.contains("a transaction has locked the lease")));
+            assertThat(Databases.selects(other.factory(), () -> other.amount(1)))
+                    .isOne();
             session.getTransaction().commit();
         }
 
@@ -68,11 +72,12 @@ abstract class LeaseContract extends LeaseFixture {
         Instance writer = startWithStock();
 
         Throwable failure = catchThrowable(() -> writer.factory().inTransaction(session -> {
-                    session.find(Stock.class, 1L).amount = 1;
-                    session.createNativeQuery("select token from concord_lease", Long.class).list(); // H2's snapshots are per table
-                    awaitRenewal();
-                    writer.store().cutOff();
-                }));
+            session.find(Stock.class, 1L).amount = 1;
+            session.createNativeQuery("select token from concord_lease", Long.class)
+                    .list(); // H2's snapshots are per table
+            awaitRenewal();
+            writer.store().cutOff();
+        }));
 
         if (abortsSnapshots()) {
             assertThat(failure).hasStackTraceContaining("the outbox lease was renewed after its snapshot");

@@ -95,7 +95,8 @@ abstract class LeaseFixture {
 
     final LocalStore store = Stores.local(System::currentTimeMillis);
     final OutboxLeases meters = StoreInstruments.of(store).outboxLeases();
-    final Map<String, Object> settings = new HashMap<>(Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-lease", "true"));
+    final Map<String, Object> settings =
+            new HashMap<>(Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-lease", "true"));
     final HikariConfig poolConfig = new HikariConfig();
     final LogLines log = new LogLines("io.concordcache.hibernate");
     private final Deque<AutoCloseable> resources = new ArrayDeque<>(List.of(store, log));

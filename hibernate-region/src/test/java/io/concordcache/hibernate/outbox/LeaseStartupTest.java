@@ -32,7 +32,10 @@ class LeaseStartupTest extends LeaseFixture {
     @Test
     void theTablesOfTheManualWorkAndMustBeWritable() throws IOException {
         String manual = Files.readString(Path.of("../docs/outbox.md"));
-        Pattern.compile("(?s)```sql\\n(create table.*?)```").matcher(manual).results().forEach(block -> sql(block.group(1)));
+        Pattern.compile("(?s)```sql\\n(create table.*?)```")
+                .matcher(manual)
+                .results()
+                .forEach(block -> sql(block.group(1)));
         sql("create table Stock (id bigint primary key, amount int)");
         settings.put("hibernate.hbm2ddl.auto", "none");
         startWithStock().awaitHit(1, 0);
@@ -46,7 +49,8 @@ class LeaseStartupTest extends LeaseFixture {
     @Test
     void aPoolOfOneIsRefused() {
         settings.putAll(Map.of(PREFIX + "store", store, "hibernate.connection.pool_size", "1"));
-        assertThatThrownBy(() -> new Databases().open(settings, Stock.class)).hasStackTraceContaining("the pool has no second one");
+        assertThatThrownBy(() -> new Databases().open(settings, Stock.class))
+                .hasStackTraceContaining("the pool has no second one");
     }
 
     @Test

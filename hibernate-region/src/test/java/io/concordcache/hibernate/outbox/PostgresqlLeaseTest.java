@@ -36,7 +36,8 @@ class PostgresqlLeaseTest extends LeaseContract {
     @Test
     void aLostConnectionIsReplaced() {
         Instance only = startWithStock();
-        sql("select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname = current_database() and usename = user and pid <> pg_backend_pid()");
+        sql(
+                "select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname = current_database() and usename = user and pid <> pg_backend_pid()");
         awaitRenewal();
         eventually().ignoreExceptions().untilAsserted(() -> only.awaitHit(1, 0));
     }
