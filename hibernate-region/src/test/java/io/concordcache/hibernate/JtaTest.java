@@ -157,7 +157,10 @@ class JtaTest {
                 manager.begin();
                 participant(true);
                 if (kind.equals("stateful")) {
-                    behind.inSession(session -> session.find(Item.class, 1L).name = kind);
+                    behind.inSession(session -> {
+                        session.find(Item.class, 1L).name = kind;
+                        session.flush();
+                    });
                 } else {
                     behind.inStatelessSession(session -> session.update(new Item(1, kind)));
                 }

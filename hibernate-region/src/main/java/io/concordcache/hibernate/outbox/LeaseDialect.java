@@ -68,7 +68,7 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
         Map<String, String> variables = new HashMap<>();
         Connections.forEachRow(
                 connection,
-                "show variables where variable_name in ('wsrep_on', 'group_replication_single_primary_mode', 'innodb_snapshot_isolation')",
+                "show variables where variable_name in ('read_only', 'wsrep_on', 'group_replication_single_primary_mode', 'innodb_snapshot_isolation')",
                 List.of(),
                 row -> variables.put(row.getString(1), row.getString(2)));
         if ("ON".equals(variables.get("wsrep_on"))
@@ -76,6 +76,9 @@ record LeaseDialect(String tokenLock, String outboxProbe, String idleLimit, bool
             throw refusal(
                     "the database has several primaries, which do not share row locks",
                     "use one with a single primary");
+        }
+        if (!variables.getOrDefault("read_only", "OFF").equals("OFF")) { // a privileged user could write nevertheless
+            throw refusal("the database is a read-only replica", "connect to the primary");
         }
         for (String table : tables) {
             Connections.forEachRow(connection, "show create table " + table, List.of(), row -> {

@@ -107,9 +107,15 @@ public final class LeaseService implements AutoCloseable {
         connection.checkPoolSize();
         outbox.checkExists(connection::run, "outbox-lease");
         LeaseStatements statements = new LeaseStatements(row, outbox.name(), dialect);
-        var unused = connection.run(statements::checkWritable);
         LeaseRenewer renewer = new LeaseRenewer(connection, statements, outbox, probe);
-        renewer.observeToken();
+        try {
+            var unused = connection.run(statements::checkWritable);
+            renewer.observeToken();
+        } catch (SQLException e) {
+            if (!ReservedConnection.isContention(e)) { // otherwise the renewals try again, and report failures
+                throw e;
+            }
+        }
         return new Installation(dialect, statements, renewer);
     }
 

@@ -1,7 +1,5 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.raft.store.OutboxLeases;
 import java.sql.Connection;
@@ -9,7 +7,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.hibernate.cache.CacheException;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /** The outbox with a lease (ADR 54): a commit without a soft lock blocks all renewals, and waits until no node serves hits. Thread-safe. */
 final class LeasedOutbox implements Outbox {
@@ -27,13 +24,9 @@ final class LeasedOutbox implements Outbox {
 
     /** Locks the token each time, because a savepoint or an implicit commit may have released it. */
     @Override
-    public void write(SharedSessionContractImplementor session, List<Outbox.Item> items) {
+    public void write(Connection connection, List<Outbox.Item> items) {
         OutboxLeases.WriteOutcome outcome = OutboxLeases.WriteOutcome.FAILED;
         try {
-            Connection connection = ConnectionObserver.connectionOf(session);
-            if (!SessionInternals.usesJta(session) && connection.getAutoCommit()) {
-                throw new SQLException("the transaction's connection is in auto-commit mode");
-            }
             long token = statements
                     .lockToken(connection)
                     .orElseThrow(() -> new SQLException("the lease's table has no row"));
@@ -44,9 +37,8 @@ final class LeasedOutbox implements Outbox {
             String cause = "it could not lock the outbox lease";
             if (LeaseDialect.isConflict(e)) {
                 outcome = OutboxLeases.WriteOutcome.CONFLICT;
-                cause = "the outbox lease was renewed after its snapshot, which READ COMMITTED would tolerate";
+                cause = "the outbox lease was renewed after its snapshot, or locking it caused a deadlock";
             }
-            session.markForRollbackOnly(); // MariaDB has rolled back, and would begin a new transaction
             throw new CacheException(
                     "the second-level cache did not acknowledge this transaction's changes, and " + cause
                             + ". It must be rolled back; retry the transaction (setting " + LeaseDialect.SETTING + "): "

@@ -1,11 +1,11 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.slf4j.Logger;
 
 /** The outbox without a lease: each node that can reach the store replays the table at intervals. Thread-safe. */
@@ -50,8 +49,8 @@ public final class PolledOutbox implements Outbox {
     }
 
     @Override
-    public void write(SharedSessionContractImplementor session, List<Outbox.Item> items) {
-        table.insert(ConnectionObserver.connectionOf(session), items);
+    public void write(Connection connection, List<Outbox.Item> items) {
+        table.insert(connection, items);
     }
 
     private void poll() {

@@ -378,7 +378,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
             } else {
                 writer().discardAll(keys);
             }
-            writer().awaitPending(keys.get(keys.size() - 1), BestEffort::await);
+            writer().awaitPending(
+                            keys.get(keys.size() - 1),
+                            write -> !store().lease().bypassesStore() && BestEffort.await(write));
         }
     }
 

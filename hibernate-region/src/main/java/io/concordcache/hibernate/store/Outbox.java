@@ -2,9 +2,9 @@ package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.StoreException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** Records changes that are committed without a soft lock, so that they can be invalidated later. */
@@ -25,8 +25,8 @@ public interface Outbox extends AutoCloseable {
         }
     }
 
-    /** Inserts the items within the session's transaction. */
-    void write(SharedSessionContractImplementor session, List<Item> items);
+    /** Inserts the items within the connection's transaction, or throws a {@code CacheException}. */
+    void write(Connection connection, List<Item> items);
 
     /**
      * Keeps this node from serving the items committed so far.

@@ -152,6 +152,7 @@ public final class SessionLocks {
         if (purpose == Purpose.WRITE) {
             limitSize();
             lock.beforeStatement();
+            lock.outbox().beforeStatement(spaces, roles);
         }
     }
 
@@ -293,6 +294,8 @@ public final class SessionLocks {
         }
         if (isNew) {
             requestKey(place);
+        } else {
+            lock.outbox().onRepeatedKey(place);
         }
         limitSize();
     }
@@ -488,7 +491,9 @@ public final class SessionLocks {
         session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {
-                lock.restoreOutbox();
+                if (lock.outbox().mayHaveLostRows()) { // a JDBC batch may run only now
+                    lock.outbox().write(allLocks());
+                }
                 discardFillsIfAborted();
             }
 
@@ -555,7 +560,7 @@ public final class SessionLocks {
     /** Locks the deferred changes while a statement commits them, and returns what to run after it. */
     Runnable lockForImplicitCommit() {
         return timing == LockTiming.DEFERRED && purpose == Purpose.WRITE && hasChanged()
-                ? repair().acquire(lock::recordUnderLease)
+                ? repair().acquire(lock.outbox()::beforeImplicitCommit)
                 : () -> {};
     }
 

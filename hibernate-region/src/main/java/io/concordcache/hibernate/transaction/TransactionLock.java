@@ -1,8 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.LockClient;
-import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -36,6 +34,7 @@ final class TransactionLock {
     private final Supplier<LockRequest> allLocks;
     private final Consumer<RoleHandle> onCoarsened;
     private final LockShape shape;
+    private final OutboxWriter outbox;
     private @Nullable EarlyLock early;
 
     /** Whether a {@link CommitBarrier} has yet to acquire the lock. */
@@ -75,6 +74,7 @@ final class TransactionLock {
         this.session = session;
         this.store = store;
         this.connection = connection;
+        this.outbox = new OutboxWriter(session, store, connection);
         this.allLocks = allLocks;
         this.onCoarsened = onCoarsened;
         this.shape = new LockShape(store.locks().predictor());
@@ -109,7 +109,7 @@ final class TransactionLock {
                 && !needsRelease()
                 && session.isTransactionInProgress()
                 && !connection.get().isExposed()
-                && mayFailAt(barrier)) {
+                && outbox.mayWaitFor(barrier)) {
             ReadView view = connection.get().view();
             request.keys().forEach(this::defer);
             request.keys().forEach(view::onFlush);
@@ -125,13 +125,6 @@ final class TransactionLock {
         } else {
             acquireOrProceed(request);
         }
-    }
-
-    /** Returns whether the failure policy can wait for the barrier. With a lease it should, because the outbox blocks all renewals. */
-    private boolean mayFailAt(CommitBarrier barrier) {
-        return store.lease().coversCommits()
-                ? barrier.committer() != null
-                : store.store().outage() == null && (store.outbox() == null || barrier.committer() == session);
     }
 
     private void acquirePostponed() {
@@ -171,7 +164,7 @@ final class TransactionLock {
         markFirstRequest();
         try {
             for (LockRequest part : allLocks.get().split(KEYS_PER_COMMAND)) {
-                acquire(lock, part, null, () -> false);
+                acquire(lock, part, null, store.lease()::bypassesStore);
             }
         } catch (StoreException | CacheException e) {
             store.locks().abandon(lock);
@@ -257,11 +250,11 @@ final class TransactionLock {
             markFirstRequest();
         }
         try {
-            List<ConflictCheck> failed = acquire(id, request, sent, this::prefersOutbox);
+            List<ConflictCheck> failed = acquire(id, request, sent, outbox::isPreferred);
             long generation = store.generation();
             if (!isFirst && generation != lockGeneration) {
                 // A restarted store knows only the keys of the last request.
-                acquire(id, allLocks.get(), null, this::prefersOutbox);
+                acquire(id, allLocks.get(), null, outbox::isPreferred);
                 lockGeneration = generation;
             }
             return failed;
@@ -290,35 +283,8 @@ final class TransactionLock {
         }
     }
 
-    /** Without a transaction the outbox rejects the change, which had better wait for a failover. */
-    private boolean prefersOutbox() {
-        return store.lease().bypassesStore(this::hasSnapshot) && outboxSession().isTransactionInProgress();
-    }
-
-    private boolean hasSnapshot() {
-        return connection.get().view().isolation().actualRule().hasSnapshot();
-    }
-
-    /** A child session may be closed by the commit. */
-    private SharedSessionContractImplementor outboxSession() {
-        return store.lease().coversCommits()
-                ? Objects.requireNonNullElse(connection.get().barrier().committer(), session)
-                : session;
-    }
-
-    /** With a lease, writes changes to the outbox that are about to commit without a lock. */
-    void recordUnderLease(LockRequest changes) {
-        Outbox outbox = store.outbox();
-        if (outbox != null && store.lease().coversCommits() && outboxSession().isOpenOrWaitingForAutoClose()) {
-            writeTo(outbox, changes);
-        }
-    }
-
-    /** Writes the outbox again before a commit, because the application may have rolled back to a savepoint, and then changed the same keys. */
-    void restoreOutbox() {
-        if (unlocked != null && connection.get().isExposed()) {
-            recordUnderLease(allLocks.get());
-        }
+    OutboxWriter outbox() {
+        return outbox;
     }
 
     private void markFirstRequest() {
@@ -343,32 +309,17 @@ final class TransactionLock {
     }
 
     private void proceedUnlocked(LockRequest request) {
-        Outbox outbox = store.outbox();
-        if (outbox != null) {
-            writeTo(outbox, request);
-        } else if (store.lease().coversCommits()) {
-            throw new CacheException(
-                    "the second-level cache did not acknowledge this change, and the outbox has not started yet; retry after the startup");
-        }
+        outbox.write(request);
         if (unlocked == null) {
             unlocked = store.beginUnlockedWrite();
         }
         unlocked.addRoles(request.roles());
     }
 
-    private void writeTo(Outbox outbox, LockRequest request) {
-        if (!outboxSession().isTransactionInProgress()) {
-            throw new CacheException(
-                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a"
-                            + " transaction; retry in a transaction (setting " + RegionSettings.PREFIX
-                            + "on-unavailable)");
-        }
-        outbox.write(outboxSession(), request.toOutboxItems());
-    }
-
     /** Completes an unlocked write, and forgets the lock, which the caller has released. */
     void reset() {
         shape.finish(false);
+        outbox.reset();
         hasTriedPostponed = false;
         hasFailed = false;
         isPostponed = false;

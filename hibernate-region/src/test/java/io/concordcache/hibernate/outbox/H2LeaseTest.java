@@ -9,6 +9,7 @@ import io.concordcache.hibernate.CacheReport;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.store.RoleClears;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
+import org.hibernate.StatelessSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +149,58 @@ class H2LeaseTest extends LeaseContract {
         });
 
         reader.awaitHit(1, 1);
+    }
+
+    @Test
+    void eachCommitOnASuppliedConnectionIsInTheOutbox() throws SQLException {
+        Instance writer = startWithStock();
+        Instance reader = start();
+        writer.store().cutOff();
+
+        try (Connection connection = writer.pool().getConnection();
+                StatelessSession session = writer.factory().openStatelessSession(connection)) {
+            connection.setAutoCommit(false);
+            for (int amount = 1; amount <= 4; amount++) {
+                if (amount <= 2) {
+                    session.update(Stock.of(1, amount));
+                } else {
+                    session.createMutationQuery("update Stock set amount = amount + 1")
+                            .executeUpdate();
+                }
+                connection.commit();
+                reader.awaitHit(1, amount);
+            }
+        }
+    }
+
+    @Test
+    void aKeyThatChangesAgainAfterAnImplicitCommitIsRecordedAgain() {
+        Instance writer = startWithStock();
+        Instance reader = start();
+        writer.store().cutOff();
+
+        writer.factory().inStatelessTransaction(session -> {
+            session.update(Stock.of(1, 1));
+            session.createNativeMutationQuery("create table scratch (id int)").executeUpdate();
+            reader.awaitHit(1, 1);
+            session.update(Stock.of(1, 2));
+        });
+
+        reader.awaitHit(1, 2);
+    }
+
+    @Test
+    void aStatelessRollbackDoesNotWaitForServersThatHang() {
+        Instance only = startWithStock();
+        only.store().hang();
+
+        only.factory().inStatelessSession(session -> {
+            session.beginTransaction();
+            session.update(Stock.of(1, 1));
+            session.getTransaction().rollback();
+        });
+
+        assertThat(only.amount(1)).isZero();
     }
 
     @Test

@@ -103,7 +103,7 @@ abstract class LeaseFixture {
     String url;
 
     String createDatabase() throws IOException {
-        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
     }
 
     @BeforeEach
