@@ -4,6 +4,7 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LifecycleLogger;
+import io.concordcache.raft.commit.LockLanes;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.link.LinkCompression;
@@ -53,7 +54,7 @@ final class ClientComponents {
     private final @Nullable Tls tls;
     private final boolean ownsMemory;
     private final GroupCommit commit;
-    private final GroupCommit lockCommit;
+    private final LockLanes lockLanes;
 
     /** Shared by the clients of added shards, so that a route outlasts a failed attempt to connect. */
     private final RelayRoutes relays;
@@ -138,13 +139,13 @@ final class ClientComponents {
                 traces,
                 breaker);
         commit = newCommit.get();
-        lockCommit = newCommit.get();
+        lockLanes = new LockLanes(newCommit);
         writes = new WritePipeline(
-                commit, lockCommit, settings.limits(), settings.operationTimeout(), instruments.observers());
-        meters = new ClientMeters(instruments.cacheUses(), commit, lockCommit);
+                commit, lockLanes, settings.limits(), settings.operationTimeout(), instruments.observers());
+        meters = new ClientMeters(instruments.cacheUses(), commit, lockLanes);
         meters.include(counters);
         commit.start();
-        lockCommit.start();
+        lockLanes.start();
     }
 
     private MemberChannels.Listener connectionListener(ServerPool servers, @Nullable ClientLease lease) {
@@ -184,7 +185,7 @@ final class ClientComponents {
     void close() {
         breaker.close();
         commit.close();
-        lockCommit.close();
+        lockLanes.close();
         if (lease != null) {
             lease.close();
         }

@@ -1,6 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.LockLanes;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics;
@@ -13,15 +14,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class ClientMeters {
     private final CacheUses uses;
     private final GroupCommit commit;
-    private final GroupCommit lockCommit;
+    private final LockLanes lockLanes;
 
     /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
     private final List<ClientCounters> allCounters = new CopyOnWriteArrayList<>();
 
-    ClientMeters(CacheUses uses, GroupCommit commit, GroupCommit lockCommit) {
+    ClientMeters(CacheUses uses, GroupCommit commit, LockLanes lockLanes) {
         this.uses = uses;
         this.commit = commit;
-        this.lockCommit = lockCommit;
+        this.lockLanes = lockLanes;
     }
 
     void include(ClientCounters counters) {
@@ -36,7 +37,6 @@ final class ClientMeters {
                 allCounters.stream().mapToLong(ClientCounters::localHits).sum(),
                 allCounters.stream().mapToLong(ClientCounters::remoteReads).sum(),
                 allCounters.stream().mapToLong(ClientCounters::lapsedLeases).sum());
-        return new StoreMetrics(
-                null, GroupCommit.totalMetrics(commit, lockCommit), caches, ShardMetrics.NONE, activity);
+        return new StoreMetrics(null, lockLanes.metricsWith(commit), caches, ShardMetrics.NONE, activity);
     }
 }

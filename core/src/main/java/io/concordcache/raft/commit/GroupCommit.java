@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +150,21 @@ public final class GroupCommit implements AutoCloseable {
     /** Guarded by this. */
     private boolean hasPending() {
         return inFlight != null || !queue.isEmpty();
+    }
+
+    /** Returns whether such a command is queued or in flight, and has no outcome yet. */
+    synchronized boolean hasIncomplete(Predicate<Command> isWanted) {
+        return (inFlight != null && hasIncomplete(inFlight.members, isWanted))
+                || (!queue.isEmpty() && hasIncomplete(queue, isWanted));
+    }
+
+    private static boolean hasIncomplete(Iterable<CommitBatch.PendingCommand> commands, Predicate<Command> isWanted) {
+        for (CommitBatch.PendingCommand pending : commands) {
+            if (!pending.isDone() && isWanted.test(pending.command)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void sweepLater() {
@@ -355,7 +371,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    public static CommitMetrics totalMetrics(GroupCommit... all) {
+    static CommitMetrics totalMetrics(GroupCommit... all) {
         List<CommitMetrics> each = Stream.of(all).map(GroupCommit::metrics).toList();
         return new CommitMetrics(
                 each.stream().mapToLong(CommitMetrics::commands).sum(),

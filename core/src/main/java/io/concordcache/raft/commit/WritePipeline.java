@@ -2,8 +2,10 @@ package io.concordcache.raft.commit;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Observers;
@@ -15,7 +17,10 @@ import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write path of members and clients: checks commands against the size limits, splits large ones into chunks, and
@@ -23,21 +28,21 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WritePipeline {
     private final GroupCommit commit;
-    private final GroupCommit lockCommit;
+    private final @Nullable LockLanes lanes;
     private final SizeLimits limits;
     private final Duration operationTimeout;
     private final Observers observers;
 
-    /** @param lockCommit takes the soft locks, whose callers hold database locks and so should not queue behind loads and unlocks */
+    /** @param lanes null on a single node, where an entry takes no round trip */
     public WritePipeline(
             GroupCommit commit,
-            GroupCommit lockCommit,
+            @Nullable LockLanes lanes,
             SizeLimits limits,
             Duration operationTimeout,
             Observers observers) {
         this.observers = observers;
         this.commit = commit;
-        this.lockCommit = lockCommit;
+        this.lanes = lanes;
         this.limits = limits;
         this.operationTimeout = operationTimeout;
     }
@@ -104,10 +109,17 @@ public final class WritePipeline {
     }
 
     private CompletableFuture<List<Outcome>> send(Command command) {
+        return sendInLane(command, command instanceof Command.SoftLock lock ? lock.id() : null);
+    }
+
+    /** @param lane null for the common queue */
+    private CompletableFuture<List<Outcome>> sendInLane(Command command, @Nullable LockId lane) {
         try {
             long size = checkedSize(command);
-            GroupCommit queue = command instanceof Command.SoftLock ? lockCommit : commit;
-            return size <= commandBytes() ? queue.submit(command, size) : submitInChunks(command);
+            if (size > commandBytes()) {
+                return submitInChunks(command);
+            }
+            return lanes == null || lane == null ? commit.submit(command, size) : lanes.submit(lane, command, size);
         } catch (RequestRejectedException | StoreUnavailableException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -200,8 +212,34 @@ public final class WritePipeline {
         }
     }
 
+    /** An unlock takes a lane only here. If its caller did not wait, that caller's next eviction could overtake it. */
     public Outcome execute(Command command) {
-        return Answers.await(submit(command), operationTimeout).get(0);
+        CompletableFuture<List<Outcome>> outcomes =
+                lanes != null && command instanceof Command.SoftUnlock unlock && !followsWriteOfFill(unlock)
+                        ? observers.writing(() -> sendInLane(trimFloors(unlock), unlock.id()))
+                        : submit(command);
+        return Answers.await(outcomes, operationTimeout).get(0);
+    }
+
+    /** Returns whether an earlier command might remove a value of the unlock, if it were overtaken. A late load is only refused. */
+    private boolean followsWriteOfFill(Command.SoftUnlock unlock) {
+        if (!commit.hasIncomplete(earlier -> !(earlier instanceof Command.PutFromLoad))) {
+            return false;
+        }
+        Set<Slot> filled = unlock.fills().stream().map(Command.Fill::slot).collect(Collectors.toSet());
+        return commit.hasIncomplete(earlier -> mayRemove(earlier, filled));
+    }
+
+    private static boolean mayRemove(Command command, Set<Slot> slots) {
+        if (command instanceof Command.Write write) {
+            return slots.contains(new Slot(write.cacheId(), write.key()));
+        }
+        if (command instanceof Command.Batch batch) {
+            return batch.writes().stream().anyMatch(write -> mayRemove(write, slots));
+        }
+        return command instanceof Command.Invalidate invalidate
+                ? slots.contains(invalidate.slot())
+                : command instanceof Command.Clear;
     }
 
     /** As {@link #execute}, for a command that only a read needs, and so within its {@link ReadDeadline}. */

@@ -14,6 +14,7 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -30,8 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.Test;
 /** Batching, retries and timeouts, over a log whose responses the test controls. */
 class GroupCommitTest {
     private static final long CACHE = 1;
+    private static final Slot SLOT = new Slot(CACHE, Bytes.EMPTY);
     private static final Command TICK = new Command.Tick();
     private static final Duration LONG = Duration.ofSeconds(30);
 
@@ -74,6 +79,15 @@ class GroupCommitTest {
         GroupCommit commit = new GroupCommit(log, scheduler, timeout, 1000, Traces.none());
         commit.start();
         return commit;
+    }
+
+    private WritePipeline pipeline() {
+        return new WritePipeline(
+                commit(LONG),
+                new LockLanes(() -> commit(LONG)),
+                new SizeLimits(100, 1 << 20, 64 << 10),
+                LONG,
+                new Observers());
     }
 
     @AfterEach
@@ -208,8 +222,7 @@ class GroupCommitTest {
     /** The third write's value includes the effect of the second, so it must not follow the first. */
     @Test
     void aSmallWriteDoesNotOvertakeAChunkedOne() {
-        WritePipeline writes = new WritePipeline(
-                commit(LONG), commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        WritePipeline writes = pipeline();
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
         var unused = writes.submit(put(1, Condition.ABSENT), succession);
@@ -615,11 +628,90 @@ class GroupCommitTest {
 
     @Test
     void aSoftLockDoesNotQueueBehindOtherCommands() {
-        WritePipeline writes = new WritePipeline(
-                commit(LONG), commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        WritePipeline writes = pipeline();
         Command lock = new Command.SoftLock(new LockId(1, 1), 1_000, List.of(), List.of());
         List.of(TICK, TICK, lock).forEach(writes::submit);
 
         assertThat(log.entries).extracting(LogEntry::commands).containsExactly(List.of(TICK), List.of(lock));
+    }
+
+    private static Command lock(long number) {
+        return new Command.SoftLock(new LockId(1, number), 1_000, List.of(), List.of());
+    }
+
+    private static Command unlock(long number) {
+        return new Command.SoftUnlock(new LockId(1, number), List.of(new Command.Fill(SLOT, Bytes.EMPTY)), List.of());
+    }
+
+    /** Executes a command on another thread, which stops waiting once the command is queued or sent. */
+    private static void startExecuting(WritePipeline writes, Command command) throws InterruptedException {
+        Thread caller = new Thread(new FutureTask<>(() -> writes.execute(command)));
+        caller.start();
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(LONG)
+                .until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+        caller.interrupt();
+        caller.join();
+    }
+
+    @Test
+    void unrelatedLocksAreInFlightTogetherUpToALimit() {
+        WritePipeline writes = pipeline();
+        List<CompletableFuture<List<Outcome>>> all = LongStream.range(0, 3L * LockLanes.COUNT)
+                .mapToObj(id -> writes.submit(lock(id)))
+                .toList();
+        assertThat(log.entries)
+                .extracting(LogEntry::client)
+                .doesNotHaveDuplicates()
+                .hasSize(LockLanes.COUNT);
+
+        IntStream.range(0, 2 * LockLanes.COUNT).forEach(log::apply);
+        assertThat(all)
+                .allMatch(
+                        outcomes -> outcomes.isDone() && outcomes.join().get(0).held());
+    }
+
+    @Test
+    void locksInSequenceShareOneSession() {
+        WritePipeline writes = pipeline();
+        for (int id = 0; id < 3; id++) {
+            var unused = writes.submit(lock(id));
+            log.apply(id);
+        }
+        assertThat(log.entries).extracting(LogEntry::sequence).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void theCommandsOfOneLockKeepTheirOrder() throws InterruptedException {
+        WritePipeline writes = pipeline();
+        List.of(lock(1), lock(2)).forEach(writes::submit);
+        log.apply(0);
+        var unused = writes.submit(lock(2));
+        startExecuting(writes, unlock(2));
+        assertThat(log.entries).hasSize(2);
+
+        log.apply(1);
+        assertThat(log.entries.get(2).commands()).containsExactly(lock(2), unlock(2));
+    }
+
+    @Test
+    void anAwaitedUnlockDoesNotQueueBehindUnrelatedCommands() throws InterruptedException {
+        WritePipeline writes = pipeline();
+        List.of(TICK, lock(1)).forEach(writes::submit);
+        startExecuting(writes, unlock(2));
+        assertThat(log.entries).flatExtracting(LogEntry::commands).containsExactly(TICK, lock(1), unlock(2));
+    }
+
+    @Test
+    void unlocksAndEvictionsOfAKeyKeepTheirOrder() throws InterruptedException {
+        WritePipeline writes = pipeline();
+        Command eviction = new Command.Write(CACHE, SLOT.key(), Condition.PRESENT, Mutation.EVICT);
+        List.of(unlock(1), eviction).forEach(writes::submit);
+        startExecuting(writes, unlock(2));
+        assertThat(log.entries).hasSize(1);
+
+        log.apply(0);
+        assertThat(log.entries.get(1).commands()).containsExactly(eviction, unlock(2));
     }
 }

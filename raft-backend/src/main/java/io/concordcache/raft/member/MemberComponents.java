@@ -5,6 +5,7 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.LifecycleLogger;
+import io.concordcache.raft.commit.LockLanes;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Applied;
@@ -136,7 +137,7 @@ final class MemberComponents {
     /** Commits the writes of callers. */
     final GroupCommit commit;
 
-    final GroupCommit lockCommit;
+    final LockLanes lockLanes;
     /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
     final GroupCommit backgroundCommit;
 
@@ -236,10 +237,10 @@ final class MemberComponents {
                 cluster == null ? admission : new RollbackGuard(replica, admission));
         commit = groupCommit(registrations.breaker());
         backgroundCommit = groupCommit(CircuitBreaker.disabled());
-        lockCommit = groupCommit(registrations.breaker());
+        lockLanes = new LockLanes(() -> groupCommit(registrations.breaker()));
         writes = new WritePipeline(
                 commit,
-                settings.cluster() == null ? commit : lockCommit,
+                settings.cluster() == null ? null : lockLanes,
                 settings.limits(),
                 settings.operationTimeout(),
                 observers);
@@ -607,7 +608,7 @@ final class MemberComponents {
         @Override
         public void failed(StoreUnavailableException why) {
             commit.closeBecause(why);
-            lockCommit.closeBecause(why);
+            lockLanes.closeBecause(why);
             backgroundCommit.closeBecause(why);
         }
     }

@@ -122,7 +122,7 @@ final class MemberLifecycle implements ExitHook.Task {
                 ? components.replica.state().lastStamp() == Stamp.ZERO
                 : components.monitor.hasBootstrapped();
         components.commit.start();
-        components.lockCommit.start();
+        components.lockLanes.start();
         components.backgroundCommit.start();
         if (cluster == null || !needsOperatorToAdd(cluster)) {
             components.levelReconciler.start(isNew);
@@ -354,7 +354,7 @@ final class MemberLifecycle implements ExitHook.Task {
         }
         runStep(components.replicaSupervisor::close);
         runStep(components.commit::close);
-        runStep(components.lockCommit::close);
+        runStep(components.lockLanes::close);
         runStep(components.backgroundCommit::close);
         runStep(components.barrier::close);
         runStep(components.scheduler::shutdownNow);

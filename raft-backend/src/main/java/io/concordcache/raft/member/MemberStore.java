@@ -2,7 +2,6 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
@@ -361,7 +360,7 @@ public final class MemberStore implements InstrumentedStore {
     /** Sums user and background commit metrics. */
     private StoreMetrics.CommitMetrics commitMetrics() {
         MemberComponents now = latest();
-        return GroupCommit.totalMetrics(now.commit, now.lockCommit, now.backgroundCommit);
+        return now.lockLanes.metricsWith(now.commit, now.backgroundCommit);
     }
 
     @Override
