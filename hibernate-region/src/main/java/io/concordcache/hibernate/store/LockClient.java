@@ -169,7 +169,7 @@ public final class LockClient {
             var unused = lease.completes(sent, lease::bypassesStore);
             recordWait(unlock, began);
         }
-        pending.add(sent);
+        pending.add(unlock.roles, sent);
     }
 
     private CompletableFuture<Void> send(Unlock unlock) {

@@ -375,13 +375,23 @@ public final class StoreConnection implements AutoCloseable {
 
     /** As {@link #now}, but after this thread's pending unlocks, which would make the store reject the transaction's loads. */
     public long nowAfterOwnUnlocks() {
-        CompletableFuture<?> unlocks = PendingUnlocks.takeOwn();
+        awaitUnlocks(PendingUnlocks.takeOwn());
+        return now();
+    }
+
+    /** Waits for the unlocks of nothing but query spaces, which {@link #nowAfterOwnUnlocks} omits. Returns false if this thread had none. */
+    public boolean awaitOwnUnlocksOfSpaces() {
+        CompletableFuture<?> unlocks = PendingUnlocks.takeOwnOfSpaces();
+        awaitUnlocks(unlocks == null || unlocks.isDone() ? null : unlocks);
+        return unlocks != null;
+    }
+
+    private void awaitUnlocks(@Nullable CompletableFuture<?> unlocks) {
         if (unlocks != null && deadline == null && settings.readTimeout() != null) {
             BestEffort.await(unlocks, ReadDeadline.MIN_ADAPTIVE_MILLIS); // they may go to another factory's cluster
         } else if (unlocks != null) {
             awaitInTime(unlocks);
         }
-        return now();
     }
 
     public LoadQueue loads() {
