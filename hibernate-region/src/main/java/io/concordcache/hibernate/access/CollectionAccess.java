@@ -110,7 +110,7 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
                     .owners()
                     .recordCollection(
                             role().name(),
-                            new CollectionOwners.Owner(key.parts(), transaction.getCachingTimestamp()),
+                            new CollectionOwners.Owner(key.parts(), transaction.loadTimestamp()),
                             elements(key, value));
         }
     }

@@ -358,7 +358,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** @param value null if it is not trusted */
     boolean store(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
-        return value != null && load.put(value, RowVersions.NONE, outcome -> null);
+        return value != null && load.put(value, RowVersions.NONE, cached -> false, outcome -> null);
     }
 
     /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */

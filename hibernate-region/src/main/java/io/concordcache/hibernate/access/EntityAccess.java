@@ -114,7 +114,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
                 ? null
                 : new LostCommitEvictor.Load(
                         key.bytes(),
-                        transaction.getCachingTimestamp(),
+                        transaction.loadTimestamp(),
                         transaction.startNanos(),
                         stored -> compareWithStored(rowVersion, key, stored) < 0,
                         evictParts);
@@ -122,7 +122,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             lostCommits.onLowerVersion(fromPrimary);
         }
         return order == 0
-                && load.put(value, rowVersion, outcome -> {
+                && load.put(value, rowVersion, cached -> compare(rowVersion, key, cached) > 0, outcome -> {
                     Bytes replaced = outcome.beforeValue();
                     if (replaced != null) {
                         context().store().runLater(() -> {

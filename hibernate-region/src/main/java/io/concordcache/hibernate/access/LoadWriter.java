@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +32,15 @@ record LoadWriter(
     }
 
     /** See {@link RegionWriter#offerLoad}. */
-    boolean put(Object value, long rowVersion, Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
+    boolean put(
+            Object value,
+            long rowVersion,
+            Predicate<Object> replaces,
+            Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
         Bytes state = isMinimal && region.reader().containsLocally(key, tag) ? null : encode(value);
         return state != null
                 && !(isMinimal && region.writer().wasSent(key, state, transaction()))
-                && offer(state, rowVersion, followUp);
+                && offer(state, rowVersion, replaces, followUp);
     }
 
     /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored now. */
@@ -49,8 +54,12 @@ record LoadWriter(
         return state != null && send(state, () -> region.writer().refresh(key, state, rowVersion, transaction()));
     }
 
-    private boolean offer(Bytes state, long rowVersion, Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
-        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), followUp));
+    private boolean offer(
+            Bytes state,
+            long rowVersion,
+            Predicate<Object> replaces,
+            Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
+        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), replaces, followUp));
     }
 
     private boolean send(Bytes state, BooleanSupplier sending) {

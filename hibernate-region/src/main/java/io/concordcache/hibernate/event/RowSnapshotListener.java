@@ -37,7 +37,7 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
         if (entry != null
                 && entry.getLoadedState() != null
                 && (isHit || transaction.origin().trustsEntity(persister.getRootEntityName(), null))) {
-            RowSnapshot.take(entry, transaction.getCachingTimestamp());
+            RowSnapshot.take(entry, transaction.loadTimestamp());
         }
     }
 

@@ -283,7 +283,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         return isTimestamps() ? List.of() : counters.uses(cacheName);
     }
 
-    /** Waits for this node's write of the key, and returns whether a read then needs no round trip. The region must be open. */
+    /** Waits as {@link RegionWriter#awaitPending(Bytes)} does, and returns whether a read then needs no round trip. The region must be open. */
     public final boolean prepareRead(Bytes key) {
         OpenCache from = opened();
         from.writer.awaitPending(key);
@@ -308,7 +308,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
-        return value;
+        return !(value instanceof MissReason) && from.writer.isBeingReplaced(key, value) ? MissReason.OUTDATED : value;
     }
 
     @Override
@@ -323,7 +323,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (!isUsable() || !allowsHits()) {
             return null;
         }
-        writer().awaitPending(key);
+        writer().awaitPending(key, store()::awaitInTime);
         return writer().isOverdue(key) ? null : reader().entry(key);
     }
 

@@ -87,6 +87,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         Bytes name = key(key, session);
         boolean isLocal = prepareRead(name);
         SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (writer().isLoadedByOthers(name)) {
+            if (query != null) {
+                query.omitResult(); // or each put would cause the misses that send the next
+            }
+            lookups.miss(MissReason.ABSENT, name);
+            return null;
+        }
         if (!isLocal
                 && session.getFactory().getCache().getTimestampsCache().getRegion()
                         instanceof TimestampsRegionImpl timestamps) {
@@ -134,14 +141,18 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         boolean hasChanges = TransactionSync.of(session).pending().exist();
         if (bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
-                || TransactionSync.of(session).getCachingTimestamp() == Stamp.ZERO
+                || TransactionSync.of(session).loadTimestamp() == Stamp.ZERO
                 || !context().freshness().allowsLoadOfSpaces(TimestampsRegionImpl.tablesOf(query), session)) {
+            return;
+        }
+        if (query != null && query.isResultOmitted()) {
+            var unused = writer().joinPending(key(key, session));
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);
         if (bytes != null && (query == null || query.snapshots().isComplete())) {
             Bytes name = key(key, session);
-            BooleanSupplier send = () -> writer().offer(
+            BooleanSupplier send = () -> writer().offerResult(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
             Runnable store = () -> {

@@ -42,12 +42,10 @@ public final class RegionWriter {
     /** Null on a member, and without a near cache. */
     private final @Nullable SentLoadTracker sent;
 
-    private record Pending(CompletableFuture<?> done, boolean isLoad) {}
-
-    private final Map<Bytes, Pending> pending = new ConcurrentHashMap<>();
+    private final Map<Bytes, PendingWrite> pending = new ConcurrentHashMap<>();
 
     /** The writes in flight that a read has stopped waiting for, and that may remove a stale entry. */
-    private final Map<Bytes, Pending> overdue = new ConcurrentHashMap<>();
+    private final Map<Bytes, PendingWrite> overdue = new ConcurrentHashMap<>();
 
     RegionWriter(
             StoreConnection store,
@@ -68,6 +66,18 @@ public final class RegionWriter {
     /** Sends a command without waiting; local reads of the key wait for it. Returns false if it was dropped. */
     boolean offer(Bytes key, Command command) {
         return track(key, store.offer(region, command), () -> DONE);
+    }
+
+    /** Like {@link #offer}, for a query result. On a cluster, other threads miss instead of waiting. */
+    boolean offerResult(Bytes key, Command.Write put) {
+        if (!store.store().isClustered()) {
+            return offer(key, put);
+        }
+        CompletableFuture<List<Outcome>> offered = store.offer(region, put);
+        if (offered != null) {
+            rememberLoad(key, PendingWrite.awaitedByCaller(settle(key, offered, () -> DONE), false, cached -> false));
+        }
+        return offered != null;
     }
 
     /** Like {@link #offer}, for the removal of an entry. */
@@ -93,15 +103,18 @@ public final class RegionWriter {
     }
 
     /**
-     * Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch.
+     * Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch. On a cluster only the calling thread
+     * waits for it, because the database answers the others sooner.
      *
-     * @param followUp runs on a store thread, and must not block; local reads of the key also wait for its result, unless that is null
+     * @param replaces whether the state is newer than a cached value, which is then a miss for other threads
+     * @param followUp runs on a store thread, and must not block; reads that wait for the load also wait for its result, unless that is null
      */
     public boolean offerLoad(
             Bytes key,
             Bytes value,
             long rowVersion,
             TransactionSync transaction,
+            Predicate<Object> replaces,
             Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
         if (!store.acceptsLoad(region)) {
             return false;
@@ -119,8 +132,12 @@ public final class RegionWriter {
                             ? CompletableFuture.completedFuture(outcomes)
                             : next.thenApply(none -> outcomes);
                 });
-        Pending earlier = pending.get(key); // an eviction must not be forgotten along with the load that follows it
-        remember(key, new Pending(settle(key, queued, () -> DONE), earlier == null || earlier.isLoad));
+        CompletableFuture<?> done = settle(key, queued, () -> DONE);
+        rememberLoad(
+                key,
+                store.store().isClustered()
+                        ? PendingWrite.awaitedByCaller(done, true, replaces)
+                        : PendingWrite.awaitedByAll(done, true));
         transaction.reads().onLoadQueued();
         return true;
     }
@@ -137,7 +154,7 @@ public final class RegionWriter {
     private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
         return new Command.PutFromLoad(
                 region.slot(key),
-                transaction.getCachingTimestamp(),
+                transaction.loadTimestamp(),
                 value,
                 store.clearer().hasPrefixLocks() ? rowVersion : Command.PutFromLoad.NO_VERSION);
     }
@@ -173,7 +190,7 @@ public final class RegionWriter {
         keys.forEach(this::forgetSent);
         for (int from = 0; from < keys.size(); from += MAX_BATCH) {
             List<Bytes> part = keys.subList(from, Math.min(keys.size(), from + MAX_BATCH));
-            Pending batch = new Pending(evictAll(part), false);
+            PendingWrite batch = PendingWrite.awaitedByAll(evictAll(part), false);
             part.forEach(key -> remember(key, batch));
         }
     }
@@ -195,14 +212,45 @@ public final class RegionWriter {
             @Nullable CompletableFuture<List<Outcome>> offered,
             Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
         if (offered != null) {
-            remember(key, new Pending(settle(key, offered, ifRefused), false));
+            remember(key, PendingWrite.awaitedByAll(settle(key, offered, ifRefused), false));
         }
         return offered != null;
     }
 
-    private void remember(Bytes key, Pending write) {
+    private void remember(Bytes key, PendingWrite write) {
         pending.put(key, write);
-        var unused = write.done.whenComplete((outcomes, failure) -> pending.remove(key, write));
+        forgetWhenDone(key, write);
+    }
+
+    private void rememberLoad(Bytes key, PendingWrite load) {
+        forgetWhenDone(key, pending.merge(key, load, PendingWrite::followedBy));
+    }
+
+    private void forgetWhenDone(Bytes key, PendingWrite write) {
+        var unused = write.done()
+                .whenComplete((outcomes, failure) -> pending.computeIfPresent(
+                        key, (same, last) -> last.done().isDone() ? null : last));
+    }
+
+    /** Lets the write in flight stand for a load that this thread then omits. Returns false if there is none. */
+    boolean joinPending(Bytes key) {
+        return pending.computeIfPresent(key, (same, write) -> write.joined()) != null;
+    }
+
+    /** Returns whether a load in flight is about to replace this cached value. */
+    boolean isBeingReplaced(Bytes key, Object cached) {
+        PendingWrite write = pending.get(key);
+        return write != null && !write.done().isDone() && write.replaces().test(cached);
+    }
+
+    /** Returns whether only other threads wait for the key's write in flight. */
+    boolean isLoadedByOthers(Bytes key) {
+        PendingWrite write = pending.get(key);
+        if (write == null) {
+            return false;
+        }
+        CompletableFuture<?> own = write.awaited();
+        return (own == null || own.isDone()) && !write.done().isDone();
     }
 
     /** @param ifRefused runs on a store thread if the command fails or its condition does not hold; must not block */
@@ -232,30 +280,48 @@ public final class RegionWriter {
         return pending.containsKey(key);
     }
 
-    /** Waits for this node's write of the key, if one is in flight. After a timeout, nobody waits for the loads now in flight. */
+    /** Waits for this node's eviction or this thread's load of the key, if one is in flight. After a timeout, nobody waits for the loads now in flight. */
     public void awaitPending(Bytes key) {
-        if (isPending(key)) {
-            awaitPending(key, store::awaitInTime);
+        PendingWrite write = pending.get(key);
+        if (write == null) {
+            return;
+        }
+        CompletableFuture<?> awaited = write.awaited();
+        if (awaited == null) {
+            store.loads().flushInBackground(); // readers miss for as long as the load is queued
+        } else {
+            await(key, write, awaited, store::awaitInTime);
         }
     }
 
     /** Returns whether the key must be a miss, because its eviction or replacement has outlasted a wait. */
     boolean isOverdue(Bytes key) {
-        Pending write = overdue.get(key);
-        return write != null && !write.done.isDone();
+        PendingWrite write = overdue.get(key);
+        return write != null && !write.done().isDone();
     }
 
-    /** @param wait returns false after a timeout */
+    /**
+     * Also waits for the loads of other threads.
+     *
+     * @param wait returns false after a timeout
+     */
     void awaitPending(Bytes key, Predicate<CompletableFuture<?>> wait) {
-        Pending write = pending.get(key);
-        if (write != null && !write.done.isDone()) {
+        PendingWrite write = pending.get(key);
+        if (write != null) {
+            await(key, write, write.done(), wait);
+        }
+    }
+
+    private void await(
+            Bytes key, PendingWrite write, CompletableFuture<?> awaited, Predicate<CompletableFuture<?>> wait) {
+        if (!awaited.isDone()) {
             long began = System.nanoTime();
             store.loads().flush();
-            if (!wait.test(write.done)) {
-                if (!write.isLoad && !write.equals(overdue.put(key, write))) {
-                    var unused = write.done.whenComplete((outcomes, failure) -> overdue.remove(key, write));
+            if (!wait.test(awaited)) {
+                if (!write.isLoad() && !write.equals(overdue.put(key, write))) {
+                    var unused = write.done().whenComplete((outcomes, failure) -> overdue.remove(key, write));
                 }
-                pending.values().removeIf(Pending::isLoad);
+                pending.values().removeIf(PendingWrite::isLoad);
             }
             region.recordWaitSince(began);
         }
@@ -264,7 +330,7 @@ public final class RegionWriter {
     void awaitAllPending() {
         store.loads().flush();
         BestEffort.await(CompletableFuture.allOf(
-                pending.values().stream().map(Pending::done).toArray(CompletableFuture<?>[]::new)));
+                pending.values().stream().map(PendingWrite::done).toArray(CompletableFuture<?>[]::new)));
     }
 
     /**
@@ -276,7 +342,9 @@ public final class RegionWriter {
         if (tracker == null || !tracker.contains(key, value)) {
             return false;
         }
-        if (isPending(key) || store.isSlow() || !transaction.reads().of(region).isFirstVerification()) {
+        if (joinPending(key)
+                || store.isSlow()
+                || !transaction.reads().of(region).isFirstVerification()) {
             return true;
         }
         CompletableFuture<List<@Nullable Entry>> read = store.read(region, () -> reader.prefetch(List.of(key)));

@@ -18,9 +18,11 @@ import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimestampsRegionImpl extends BaseRegion implements TimestampsRegion {
     private final RoleCounters lookups;
+
+    /** The absent spaces whose entries are being created, each with the thread that has asked for it. */
+    private final Map<Bytes, Thread> recreating = new ConcurrentHashMap<>();
 
     public TimestampsRegionImpl(RegionContext context, String name) {
         super(context, name, RegionSettings.Kind.TIMESTAMPS);
@@ -80,9 +85,26 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (store().isSlow()) {
             return unknown(transaction, MissReason.STORE_SLOW);
         }
-        // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
-        var unused = store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
+        recreate(space, transaction.reads().query());
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Creates the entry of a space that is not mapped, was cleared, or whose lock has expired, unless it is locked. Any new entry outdates
+     * the query's result. Only one thread still sends its result, so that its next query waits for the entry.
+     */
+    private void recreate(Bytes space, SessionReads.@Nullable Query query) {
+        Thread caller = Thread.currentThread();
+        if (query != null && !caller.equals(recreating.getOrDefault(space, caller))) {
+            query.omitResult();
+            return;
+        }
+        CompletableFuture<?> sent =
+                store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
+        if (sent != null && store().store().isClustered()) {
+            recreating.put(space, caller);
+            var unused = sent.whenComplete((outcomes, failure) -> recreating.remove(space, caller));
+        }
     }
 
     private static long unknown(TransactionSync transaction, MissReason reason) {

@@ -118,6 +118,9 @@ public final class StatementInvalidator implements StatementListener {
         Runnable endOrigin =
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
         Runnable endReads = transaction.reads().beginQuery(query);
+        if (Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())) {
+            transaction.beforeCacheableQuery();
+        }
         transaction.connection().setQueryDue(true);
         return () -> {
             endOrigin.run();

@@ -51,7 +51,7 @@ record WriteContext(
 
     /** Returns the timestamp before which all commits are visible to the session's selects. */
     long began() {
-        return TransactionSync.of(session).getCachingTimestamp();
+        return TransactionSync.of(session).loadTimestamp();
     }
 
     RoleInvalidator invalidator(Role role) {

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.compat.ConnectionUser;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.store.PendingUnlocks;
 import io.concordcache.hibernate.store.RecentLoads;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -47,6 +48,9 @@ public final class ReadView {
     private long firstOwnLoad;
     /** When Spring seemed to take the connection. If no transaction follows, it was the application, which may have a snapshot since. */
     private long preparedAt = Long.MAX_VALUE;
+
+    /** When a query had last waited for unlocks, or 0. */
+    private long afterUnlocks;
 
     private long beganMillis;
     private boolean mayHaveSnapshot;
@@ -92,7 +96,24 @@ public final class ReadView {
 
     /** Returns the timestamp of a transaction that begins now, and may continue an implicit one. */
     long startTimestamp() {
-        return isImplicit && isolation.mayHaveSnapshot() ? horizon : store.nowAfterOwnUnlocks();
+        if (isImplicit && isolation.mayHaveSnapshot()) {
+            return horizon;
+        }
+        if (PendingUnlocks.hasOwnOfSpaces() && !isolation.isCertainlyReadCommitted()) {
+            store.awaitOwnUnlocksOfSpaces();
+        }
+        return store.nowAfterOwnUnlocks();
+    }
+
+    /**
+     * Waits for the thread's unlocks of query spaces, which would outdate the result of a query that begins now. Returns a timestamp
+     * after them if the query shows all commits before it, and otherwise 0.
+     */
+    long queryTimestamp() {
+        if (store.awaitOwnUnlocksOfSpaces()) {
+            afterUnlocks = store.now();
+        }
+        return afterUnlocks != Stamp.ZERO && isolation.isCertainlyReadCommitted() ? afterUnlocks : Stamp.ZERO;
     }
 
     void onPreparedBySpring() {

@@ -7,6 +7,7 @@ import io.concordcache.raft.jdbc.StreamingState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.hibernate.dialect.Dialect;
@@ -157,6 +158,22 @@ final class SessionIsolation {
     /** Tells without a round trip. */
     boolean mayHaveSnapshot() {
         return mustAsk || ruleOf(database.defaultIsolation().get()).hasSnapshot();
+    }
+
+    static boolean isReadCommittedByDefault(DatabaseTraits database) {
+        return Objects.equals(database.defaultIsolation().get(), Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    /** Returns false in any doubt, and so needs no round trip. */
+    boolean isCertainlyReadCommitted() {
+        Integer declared = database.spring().level();
+        return isReadCommittedByDefault(database)
+                && !mustAsk
+                && !isUnconfirmed
+                && !ConnectionObserver.isProvided(session)
+                && (declared == null
+                        ? !isPreparedBySpring || database.spring().isReadOnly()
+                        : declared == Connection.TRANSACTION_READ_COMMITTED);
     }
 
     void onJoin() {

@@ -31,6 +31,8 @@ public final class SessionReads {
         private @Nullable Runnable onSuccess;
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
+        private boolean isResultOmitted;
+        private long began;
 
         private Query(JdbcOperationQuery statement) {
             this.statement = statement;
@@ -54,6 +56,24 @@ public final class SessionReads {
 
         public void setStaleReason(MissReason reason) {
             staleReason = reason;
+        }
+
+        /** Keeps the result out of the cache, where it would be a duplicate or outdated on arrival. */
+        public void omitResult() {
+            isResultOmitted = true;
+        }
+
+        public boolean isResultOmitted() {
+            return isResultOmitted;
+        }
+
+        /** Returns a timestamp before which the statement shows all commits, or 0 if only the transaction's is known. */
+        long began() {
+            return began;
+        }
+
+        void setBegan(long timestamp) {
+            began = timestamp;
         }
 
         public void setOnSuccess(Runnable action) {

@@ -2,11 +2,13 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.store.PendingUnlocks;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
@@ -43,6 +45,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         this.store = store;
 
         this.jtaTransactions = jtaTransactions;
+        if (PendingUnlocks.hasOwnOfSpaces() && !SessionIsolation.isReadCommittedByDefault(database)) {
+            store.awaitOwnUnlocksOfSpaces();
+        }
         own = new SharedTransaction<>(store.nowAfterOwnUnlocks());
         connection = new SessionConnection(
                 session,
@@ -105,7 +110,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Returns whether the session's statements show only committed data. */
     public boolean readsOnlyCommits() {
         return !mayReadOwnChanges()
-                && getCachingTimestamp() != Stamp.ZERO
+                && loadTimestamp() != Stamp.ZERO
                 && (session.isTransactionInProgress() || !DeferredLoads.mayBeInUnjoinedTransaction(session));
     }
 
@@ -122,8 +127,20 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return shared().startNanos();
     }
 
+    /** Follows {@link SessionReads#beginQuery}. */
+    public void beforeCacheableQuery() {
+        Objects.requireNonNull(reads.query()).setBegan(view().queryTimestamp());
+    }
+
+    /** Hibernate stores this with the result of the running query. */
     @Override
     public long getCachingTimestamp() {
+        SessionReads.Query query = reads.query();
+        return view().loadTimestamp(Math.max(shared().startTimestamp(), query == null ? Stamp.ZERO : query.began()));
+    }
+
+    /** Returns the timestamp before which all statements of the transaction show all commits. */
+    public long loadTimestamp() {
         return view().loadTimestamp(shared().startTimestamp());
     }
 

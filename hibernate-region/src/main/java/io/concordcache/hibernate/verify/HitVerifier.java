@@ -114,7 +114,7 @@ public final class HitVerifier implements HitSampler {
         if (entry == null || value == null) {
             return null;
         }
-        boolean isShown = entry.version() < transaction.getCachingTimestamp() || showsNewerEntries.getAsBoolean();
+        boolean isShown = entry.version() < transaction.loadTimestamp() || showsNewerEntries.getAsBoolean();
         Sample sample = new Sample(hit, subject, entry, value, isShown);
         return sample.isComparableIn(transaction) ? sample : null;
     }

@@ -62,7 +62,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     boolean isComparableIn(TransactionSync transaction) {
         return transaction.readsOnlyCommits()
                 && (transaction.view().isOnReplica()
-                        ? entry.version() < transaction.getCachingTimestamp()
+                        ? entry.version() < transaction.loadTimestamp()
                         : isShownByPrimary);
     }
 

@@ -1,0 +1,356 @@
+package io.concordcache.hibernate;
+
+import static io.concordcache.hibernate.Databases.selects;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.NearBounds;
+import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.hibernate.CacheMode;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Which of a node's writes in flight a thread waits for. The store holds them until the test releases them. */
+@Tag("slow")
+class ReadWaitsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @Entity(name = "Visit")
+    static class Visit {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
+    }
+
+    private final Databases database = new Databases();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final List<Command> held = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<?> release = new CompletableFuture<>();
+    private final User first = new User();
+    private final User second = new User();
+    private volatile Predicate<Command> isHeld = command -> false;
+    private SessionFactory factory;
+
+    private final class HoldingStore extends ForwardingStore {
+        /** Keeps the held commands in order. */
+        private final AtomicReference<CompletableFuture<?>> turn = new AtomicReference<>(release);
+
+        private final CacheStore target;
+
+        HoldingStore(CacheStore target) {
+            super(target);
+            this.target = target;
+        }
+
+        @Override
+        public EntryReader reader(long cacheId, NearBounds near) {
+            return target.reader(cacheId, near);
+        }
+
+        @Override
+        public boolean isClustered() {
+            return true;
+        }
+
+        @Override
+        public Duration operationTimeout() {
+            return PATIENCE;
+        }
+
+        @Override
+        public CompletableFuture<List<Outcome>> submit(Command command) {
+            if (!isHeld.test(command)) {
+                return super.submit(command);
+            }
+            held.add(command);
+            CompletableFuture<?> next = new CompletableFuture<>();
+            return turn.getAndSet(next)
+                    .thenCompose(released -> super.submit(command))
+                    .whenComplete((outcomes, failure) -> next.complete(null));
+        }
+    }
+
+    /** A thread of the application. */
+    private final class User {
+        private final ExecutorService executor = Executors.newSingleThreadExecutor();
+        private final Thread thread =
+                CompletableFuture.supplyAsync(Thread::currentThread, executor).join();
+
+        /** Returns the number of statements. */
+        long runWithoutWait(Runnable work) {
+            CompletableFuture<Long> statements = start(work);
+            assertThat(statements)
+                    .as(() -> "no wait, but the thread is at " + List.of(thread.getStackTrace()))
+                    .isDone();
+            return statements.join();
+        }
+
+        /** Releases the held commands once the work waits, and returns the number of statements. */
+        long runWithWait(Runnable work) {
+            CompletableFuture<Long> statements = start(work);
+            assertThat(statements).as("the thread waits").isNotDone();
+            release.complete(null);
+            return statements.join();
+        }
+
+        long run(Runnable work) {
+            return submit(work).join();
+        }
+
+        private CompletableFuture<Long> submit(Runnable work) {
+            return CompletableFuture.supplyAsync(() -> selects(factory, work), executor);
+        }
+
+        private CompletableFuture<Long> start(Runnable work) {
+            CompletableFuture<Long> statements = submit(work);
+            await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(() -> statements.isDone() || isWaiting());
+            return statements;
+        }
+
+        private boolean isWaiting() {
+            return Stream.of(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("awaitInTime"));
+        }
+    }
+
+    private <T extends AutoCloseable> T closedLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private CacheStore local() {
+        return new HoldingStore(closedLater(Stores.local(System::currentTimeMillis)));
+    }
+
+    private CacheStore client() throws IOException {
+        LocalCluster cluster = closedLater(LocalCluster.start(1));
+        return new HoldingStore(closedLater(ClientStore.connect(ClientSettings.of("concord", cluster.members()))));
+    }
+
+    private void open(CacheStore store) throws SQLException {
+        open(store, Map.of());
+    }
+
+    private void open(CacheStore store, Map<String, Object> more) throws SQLException {
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.put("hibernate.cache.region.factory_class", "concord");
+        settings.put("hibernate.cache.concord.store", store);
+        settings.put("hibernate.cache.concord.read-timeout", "1m");
+        factory = closedLater(database.open(settings, VersionedItem.class, Visit.class));
+        execute("insert into VersionedItem (id, version, name) values (1, 0, 'old')");
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(database.url());
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        release.complete(null);
+        first.executor.shutdown();
+        second.executor.shutdown();
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    private String name() {
+        return factory.fromTransaction(session -> session.find(VersionedItem.class, 1L).name);
+    }
+
+    private void queryItems() {
+        factory.inTransaction(session -> session.createSelectionQuery("from VersionedItem", VersionedItem.class)
+                .list());
+    }
+
+    private static long visitsIn(Session session) {
+        return session.createSelectionQuery("select count(*) from Visit", Long.class)
+                .setCacheable(true)
+                .getSingleResult();
+    }
+
+    private long visits() {
+        return factory.fromTransaction(ReadWaitsTest::visitsIn);
+    }
+
+    private void insert() {
+        factory.inTransaction(session -> session.persist(new Visit()));
+    }
+
+    /** Holds each insert's last unlock, but not that of an early lock which a stalled transaction gives back. */
+    private void insertAndHoldUnlocks(int count) {
+        isHeld = command -> command instanceof Command.SoftUnlock
+                && Stream.of(Thread.currentThread().getStackTrace())
+                        .noneMatch(frame -> frame.getMethodName().equals("cancel"));
+        for (int i = 0; i < count; i++) {
+            first.runWithoutWait(this::insert);
+        }
+        assertThat(held).hasSize(count);
+    }
+
+    private void assertOnlyLoadersWait() {
+        isHeld = Command.PutFromLoad.class::isInstance;
+        assertThat(first.runWithoutWait(this::name)).isOne();
+        assertThat(second.runWithoutWait(this::name)).isOne();
+        assertThat(first.runWithWait(this::name)).isZero();
+        assertThat(second.run(this::name)).isZero();
+    }
+
+    @Test
+    void aThreadWaitsOnlyForItsOwnLoad() throws SQLException {
+        open(local());
+        assertOnlyLoadersWait();
+    }
+
+    @Test
+    void aClientDoesTheSame() throws Exception {
+        open(client());
+        assertOnlyLoadersWait();
+    }
+
+    @Test
+    void onASingleNodeAllThreadsHitAQueuedLoad() throws SQLException {
+        open(closedLater(Stores.local(System::currentTimeMillis)));
+        factory.inTransaction(session -> {
+            session.find(VersionedItem.class, 1L);
+            assertThat(second.run(this::name)).isZero();
+        });
+    }
+
+    @Test
+    void aThreadWaitsForTheLoadThatSparedItsOwn() throws Exception {
+        open(client());
+        isHeld = Command.PutFromLoad.class::isInstance;
+        first.run(this::queryItems);
+        second.run(this::queryItems);
+        assertThat(second.runWithWait(this::name)).isZero();
+        assertThat(held).hasSize(1);
+    }
+
+    @Test
+    void allThreadsWaitForARefreshAlsoIfALoadFollows() throws SQLException {
+        open(local(), Map.of("hibernate.cache.use_minimal_puts", "false"));
+        name();
+        execute("update VersionedItem set name = 'new'");
+        isHeld = command -> true;
+        first.run(() -> factory.inTransaction(session -> {
+            session.setCacheMode(CacheMode.REFRESH);
+            session.createSelectionQuery("from VersionedItem", VersionedItem.class)
+                    .list();
+        }));
+        first.run(this::queryItems);
+        second.runWithWait(() -> assertThat(name()).isEqualTo("new"));
+    }
+
+    @Test
+    void anEntryIsAMissWhileANewerVersionIsOnItsWay() throws Exception {
+        open(client(), Map.of("hibernate.cache.concord.near-cache-max-entries", "0"));
+        name();
+        assertThat(selects(factory, this::name)).isZero();
+        execute("update VersionedItem set name = 'new', version = 1");
+        isHeld = command -> true;
+        first.run(this::queryItems);
+        second.runWithoutWait(() -> assertThat(name()).isEqualTo("new"));
+    }
+
+    @Test
+    void aResultInFlightIsNeitherAwaitedNorSentAgain() throws SQLException {
+        open(local());
+        isHeld = Command.Write.class::isInstance;
+        assertThat(first.runWithoutWait(this::visits)).isOne();
+        assertThat(second.runWithoutWait(this::visits)).isOne();
+        assertThat(held).hasSize(1);
+        assertThat(second.runWithWait(this::visits)).isZero();
+    }
+
+    @Test
+    void onlyOneThreadWritesForALockedSpace() throws SQLException {
+        open(local());
+        visits();
+        insertAndHoldUnlocks(1);
+        isHeld = Command.PutFromLoad.class::isInstance;
+        assertThat(visits()).isOne();
+        held.clear();
+        isHeld = command -> true;
+        second.runWithoutWait(() -> assertThat(visits()).isOne());
+        assertThat(held).isEmpty();
+    }
+
+    @Test
+    @Tag("each-version")
+    void aLoopOfInsertsLeavesTheWaitToTheNextCacheableQuery() throws SQLException {
+        open(local());
+        visits();
+        insertAndHoldUnlocks(5);
+        first.runWithoutWait(this::name);
+        second.run(() -> assertThat(visits()).isEqualTo(5));
+        assertThat(first.runWithWait(this::visits)).isOne();
+        assertThat(first.run(() -> assertThat(visits()).isEqualTo(5))).isZero();
+    }
+
+    @Test
+    void anUnlockDuringTheNextTransactionDoesNotOutdateItsResult() throws SQLException {
+        open(local());
+        insertAndHoldUnlocks(1);
+        first.runWithoutWait(() -> factory.inTransaction(session -> {
+            release.complete(null);
+            visitsIn(session);
+        }));
+        assertThat(first.run(this::visits)).isZero();
+    }
+
+    @Test
+    void aTransactionWithASnapshotWaitsAtItsStart() throws SQLException {
+        open(local(), Map.of("hibernate.connection.isolation", "REPEATABLE_READ"));
+        insertAndHoldUnlocks(1);
+        first.runWithWait(() -> factory.inTransaction(session -> {}));
+    }
+
+    @Test
+    void aResultFromALateSnapshotKeepsItsTransactionsTimestamp() throws SQLException {
+        open(local());
+        insertAndHoldUnlocks(1);
+        first.runWithoutWait(() -> factory.inTransaction(session -> {
+            session.doWork(connection -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
+            session.createSelectionQuery("from Visit", Visit.class).list();
+            release.complete(null);
+            second.run(this::insert);
+            assertThat(visitsIn(session)).isOne();
+        }));
+        assertThat(visits()).isEqualTo(2);
+    }
+}
