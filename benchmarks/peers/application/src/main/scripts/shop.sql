@@ -10,6 +10,8 @@ create table purchase (id bigint primary key, price int, customer_id bigint refe
 create sequence purchase_seq increment 50;
 create table bundle (id bigint primary key, name text);
 create table part (id bigint primary key, name text, bundle_id bigint references bundle);
+create table concord_outbox (id varchar(36) primary key, cache_name varchar(512) not null, item_key bytea, query_space int not null);
+create table concord_lease (id int primary key, token bigint not null);
 
 insert into category select i, 'Category ' || i from generate_series(0, 24) i;
 insert into brand select i, 'Brand ' || i from generate_series(0, 46) i;

@@ -27,6 +27,7 @@ public record FigureTable(
         PER_SECOND("/s"),
         BYTES("B"),
         TIMES("×"),
+        PERCENT("%"),
         COUNT("#"),
         NUMBER("1");
 
@@ -42,6 +43,7 @@ public record FigureTable(
                 case PER_SECOND -> FigureFormatter.rate(value);
                 case BYTES -> FigureFormatter.whole(value) + " B";
                 case TIMES -> FigureFormatter.digits(value) + "×";
+                case PERCENT -> Math.round(value) + " %";
                 case COUNT -> FigureFormatter.whole(value);
                 case NUMBER -> value == Math.rint(value) ? FigureFormatter.plain(value) : FigureFormatter.digits(value);
             };

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  benchmarks/run --application --smoke",
             "  benchmarks/run --application --columns none,client --phases warm,cold",
+            "  benchmarks/run --application --users --states full-load --rtt 40",
             "  benchmarks/run --application --verify     measures the cost of verifying hits",
             "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
             "  benchmarks/run --page application         also updates the documentation"
@@ -57,7 +59,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (all but unawaited and watching); ratios need none")
+            description = "any of ${COMPLETION-CANDIDATES} (all but unawaited, leased and watching); ratios need none")
     private List<Column> columns = new ArrayList<>();
 
     @Option(
@@ -87,7 +89,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         @Option(
                 names = "--users",
                 description = "measure concurrent users and failures with 10 ms per round trip, in place of the phases,"
-                        + " for none, client, unawaited and hazelcast; takes about 4 minutes")
+                        + " for none, client, unawaited, leased and hazelcast; takes about 5 minutes")
         boolean users;
 
         Duration roundTrip() {
@@ -97,6 +99,22 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     @ArgGroup
     private Comparison comparison = new Comparison();
+
+    @Option(
+            names = "--states",
+            split = ",",
+            paramLabel = "NAME",
+            description = "for --users, any of ${COMPLETION-CANDIDATES} (all)")
+    private List<UserComparison.State> states = new ArrayList<>();
+
+    @Option(names = "--rtt", paramLabel = "MS", description = "milliseconds per round trip (1, or 10 as above)")
+    private @Nullable Integer roundTripMillis;
+
+    @Option(
+            names = "--clients-on",
+            paramLabel = "SERVERS",
+            description = "followers or leader: where Concord's clients read (followers)")
+    private ClientPlacement placement = ClientPlacement.FOLLOWERS;
 
     @Option(names = "--smoke", description = "send only a few requests; the latencies mean nothing")
     private boolean smoke;
@@ -137,13 +155,22 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (roundTripMillis != null && roundTripMillis < 1) {
+            System.err.println("benchmarks/run: --rtt must be at least 1");
+            return CommandLine.ExitCode.USAGE;
+        }
+        if (!states.isEmpty() && !comparison.users) {
+            System.err.println("benchmarks/run: --states needs --users");
+            return CommandLine.ExitCode.USAGE;
+        }
+        Duration roundTrip = roundTripMillis == null ? comparison.roundTrip() : Duration.ofMillis(roundTripMillis);
         Set<Column> chosen = chosenColumns();
         Path logs = out.resolve("application-logs");
-        try (Testbed testbed = new Testbed(jvmOptions(), comparison.roundTrip(), logs)) {
+        try (Testbed testbed = new Testbed(jvmOptions(), roundTrip, logs)) {
             Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
             String postgreSql = testbed.startDatabase(chosen);
             List<Deployment> deployments = chosen.stream()
-                    .map(column -> new Deployment(testbed, column))
+                    .map(column -> new Deployment(testbed, column, placement))
                     .toList();
             Measurements measurements = new Measurements();
             int rounds = smoke ? 1 : 3;
@@ -154,7 +181,9 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             } else if (comparison.commits) {
                 write("commits", new RoundTripComparison(started(deployments), rounds).commits(), postgreSql);
             } else if (comparison.users) {
-                write("users", new UserComparison(started(deployments), rounds).measure(), postgreSql);
+                Set<UserComparison.State> wanted =
+                        states.isEmpty() ? EnumSet.allOf(UserComparison.State.class) : EnumSet.copyOf(states);
+                write("users", new UserComparison(started(deployments), rounds, roundTrip).measure(wanted), postgreSql);
             } else {
                 try {
                     measure(deployments, measurements);
@@ -193,8 +222,8 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             return EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED);
         }
         return comparison.users
-                ? EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED, Column.HAZELCAST)
-                : EnumSet.complementOf(EnumSet.of(Column.UNAWAITED, Column.WATCHING));
+                ? EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED, Column.LEASED, Column.HAZELCAST)
+                : EnumSet.complementOf(EnumSet.of(Column.UNAWAITED, Column.LEASED, Column.WATCHING));
     }
 
     private List<Deployment> started(List<Deployment> deployments) throws Exception {
@@ -255,8 +284,9 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         System.out.println(table.toMarkdown());
     }
 
-    private static List<String> configurations(List<Figure> figures, String postgreSql) {
-        Stream<String> peers = Stream.of(
+    private List<String> configurations(List<Figure> figures, String postgreSql) {
+        Stream<String> caches = Stream.of(
+                        Column.CLIENT.title() + ": " + placement.description,
                         "Ehcache " + JarVersions.find("ehcache-")
                                 + ": JCache, unbounded heap tier, by reference, not clustered",
                         "Hazelcast " + JarVersions.find("hazelcast-") + ": `HazelcastLocalCacheRegionFactory` "
@@ -264,10 +294,11 @@ public final class ApplicationBenchmark implements Callable<Integer> {
                                 + ", a member in each instance, `allow-unsafe`, its JVM options",
                         "Redisson " + JarVersions.find("redisson-")
                                 + ": `RedissonRegionFactory`, one Redis server without persistence, no local cache")
-                .filter(line -> figures.stream().anyMatch(figure -> line.startsWith(figure.column())));
+                .filter(line -> figures.stream()
+                        .anyMatch(figure -> line.startsWith(figure.column().replaceFirst(",.*", ""))));
         return Stream.concat(
                         Stream.of("Hibernate " + JarVersions.find("hibernate-core-") + ", PostgreSQL " + postgreSql),
-                        peers)
+                        caches)
                 .toList();
     }
 

@@ -23,6 +23,7 @@ final class Deployment {
 
     private final Testbed testbed;
     private final Column column;
+    private final ClientPlacement placement;
     private final Map<Integer, NodeProcess> servers = new ConcurrentHashMap<>();
     private final Map<Integer, NodeProcess> serving = new ConcurrentHashMap<>();
     private final List<Object> instanceLocks = List.of(new Object(), new Object());
@@ -30,7 +31,8 @@ final class Deployment {
     /** For each replaced value, when its write was acknowledged. */
     private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
 
-    Deployment(Testbed testbed, Column column) {
+    Deployment(Testbed testbed, Column column, ClientPlacement placement) {
+        this.placement = placement;
         this.testbed = testbed;
         this.column = column;
     }
@@ -53,8 +55,11 @@ final class Deployment {
         if (column != Column.MEMBER) {
             awaitReady(servers);
         }
+        if (column.hasClients()) {
+            ClientPlacement.moveLeadership(column);
+        }
         for (int number = 0; number < column.instances(); number++) {
-            serving.put(number, testbed.startInstance(column, number));
+            serving.put(number, testbed.startInstance(column, number, placement));
         }
         awaitReady(serving);
         if (column == Column.MEMBER) {
@@ -63,6 +68,13 @@ final class Deployment {
         if (column == Column.WATCHING) {
             command(0, ShopMain.INSTALL_TRIGGERS);
             awaitCached(new Request(Action.DETAIL, 0));
+        }
+    }
+
+    /** Fails if a failover has changed what is measured. */
+    void checkPlacement() throws BenchmarkFailedException {
+        if (column.hasClients()) {
+            placement.check(column);
         }
     }
 
@@ -171,7 +183,7 @@ final class Deployment {
             }
             old.ask(ShopMain.SHUT_DOWN, Testbed.TIMEOUT);
             old.close();
-            NodeProcess started = testbed.startInstance(column, number);
+            NodeProcess started = testbed.startInstance(column, number, placement);
             started.awaitResponse(Testbed.TIMEOUT);
             // The readiness check, without which class loading would dominate the latency.
             for (Action action : Traffic.PAGES) {

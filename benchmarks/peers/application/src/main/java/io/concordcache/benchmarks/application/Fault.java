@@ -37,7 +37,7 @@ enum Fault {
     }
 
     private List<Phases.Task<Deployment>> injections(Column column) {
-        // Hanging servers take long to observe, so only the default settings get them.
+        // Hanging servers take long to observe, and when an unlock is awaited makes no difference to them.
         List<Integer> servers = column == Column.UNAWAITED ? List.of() : column.servers();
         return switch (this) {
             case NONE -> List.of(unused -> {});

@@ -32,6 +32,7 @@ final class RoundTripComparison {
 
     private final List<Deployment> deployments;
     private final int rounds;
+    private final Map<Column, IdleCpuMeter> cpu = new EnumMap<>(Column.class);
     private final List<Figure> figures = new ArrayList<>();
 
     RoundTripComparison(List<Deployment> deployments, int rounds) {
@@ -67,6 +68,18 @@ final class RoundTripComparison {
         compare("a query and 20 stateless updates", shop -> repeat(shop, BRANDS, 1, instance -> pause()));
         compare("the same, on elements of a cached collection", shop -> repeat(shop, VARIANTS, 1, instance -> pause()));
         compare("eight users update one row, per commit", RoundTripComparison::hotRow);
+        for (Deployment shop : deployments) {
+            shop.checkPlacement();
+            figures.add(new Figure(
+                    "idle CPU time during these writes",
+                    shop.column().title(),
+                    cpuOf(shop).percent(),
+                    Unit.PERCENT));
+        }
+    }
+
+    private IdleCpuMeter cpuOf(Deployment shop) {
+        return cpu.computeIfAbsent(shop.column(), column -> new IdleCpuMeter());
     }
 
     /** Compiles the code, opens the connections, and lets Concord learn with which statement each transaction ends. */
@@ -78,7 +91,7 @@ final class RoundTripComparison {
         var unused = repeat(shop, BRANDS, 1, instance -> {});
     }
 
-    /** Returns the mean of the instances' medians, because they may be connected to different servers. */
+    /** Returns the mean of the instances' medians. */
     private static double repeat(Deployment shop, Request request, int times, Phases.Task<Integer> before)
             throws Exception {
         double sum = 0;
@@ -139,7 +152,14 @@ final class RoundTripComparison {
     private void compare(String row, Round round) throws Exception {
         Map<Column, List<Double>> nanos = new EnumMap<>(Column.class);
         for (int i = 0; i < rounds; i++) {
-            runRound(round, nanos);
+            runRound(
+                    shop -> {
+                        cpuOf(shop).start();
+                        double result = round.nanos(shop);
+                        cpuOf(shop).stop();
+                        return result;
+                    },
+                    nanos);
         }
         add(row, nanos);
     }

@@ -67,8 +67,8 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Starts an instance of the shop without waiting for it. */
-    NodeProcess startInstance(Column column, int number) throws IOException {
-        List<String> arguments = new ArrayList<>();
+    NodeProcess startInstance(Column column, int number, ClientPlacement placement) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-D" + ShopMain.SERVER + "=" + placement.serverOf(number)));
         if (column == Column.HAZELCAST) {
             arguments.addAll(List.of(System.getProperty("benchmarks.hazelcast").split(" ", -1)));
         }

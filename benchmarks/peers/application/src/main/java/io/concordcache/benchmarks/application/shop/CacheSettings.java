@@ -31,7 +31,8 @@ final class CacheSettings {
                 concord("concord:local?members=" + ConcordServerSubject.members(node) + "&member="
                         + ConcordServerSubject.id(node.number()) + "&durability=disk&directory="
                         + node.directory().resolve("data"));
-            case CLIENT, UNAWAITED, WATCHING -> concord("concord://" + String.join(",", addresses(node)));
+            case CLIENT, UNAWAITED, LEASED, WATCHING ->
+                concord("concord://" + addresses(node).get(Integer.getInteger(ShopMain.SERVER)));
             case EHCACHE -> ehcache();
             case HAZELCAST -> hazelcast(node);
             case REDISSON -> redisson(node);

@@ -15,6 +15,8 @@ public enum Column {
     CLIENT("Concord client"),
     /** Like {@link #CLIENT}, with {@code await-unlock=false}. */
     UNAWAITED("Concord client, `await-unlock=false`"),
+    /** Like {@link #CLIENT}, with {@code on-unavailable=outbox} and {@code outbox-lease=true}. */
+    LEASED("Concord client, outbox lease"),
     /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
     WATCHING("Concord client, SQL changes"),
     EHCACHE("Ehcache"),
@@ -35,6 +37,10 @@ public enum Column {
         return this == EHCACHE || this == HAZELCAST || this == REDISSON;
     }
 
+    public boolean hasClients() {
+        return this != MEMBER && !servers().isEmpty();
+    }
+
     public int instances() {
         return this == SINGLE ? 1 : 2;
     }
@@ -43,7 +49,7 @@ public enum Column {
     public List<Integer> servers() {
         return switch (this) {
             case MEMBER -> List.of(2);
-            case CLIENT, UNAWAITED, WATCHING -> List.of(0, 1, 2);
+            case CLIENT, UNAWAITED, LEASED, WATCHING -> List.of(0, 1, 2);
             case NONE, SINGLE, EHCACHE, HAZELCAST, REDISSON -> List.of();
         };
     }

@@ -30,6 +30,9 @@ public final class ShopMain {
     /** The system property that replaces Hibernate's built-in pool with HikariCP, which waits when it is exhausted. */
     public static final String POOL_SIZE = "benchmarks.pool-size";
 
+    /** The system property with the number of the server that a client reads from. It learns of the others from that one. */
+    public static final String SERVER = "benchmarks.server-number";
+
     private ShopMain() {}
 
     /** Takes the {@link Column} and the {@link NodeAssignment}. */
@@ -76,6 +79,10 @@ public final class ShopMain {
         }
         if (column == Column.UNAWAITED) {
             configuration.setProperty("hibernate.cache.concord.await-unlock", "false");
+        }
+        if (column == Column.LEASED) {
+            configuration.setProperty("hibernate.cache.concord.on-unavailable", "outbox");
+            configuration.setProperty("hibernate.cache.concord.outbox-lease", "true");
         }
         Stream.of(
                         Category.class,
