@@ -2,8 +2,10 @@ package io.concordcache.hibernate;
 
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
@@ -37,9 +39,12 @@ import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which of a node's writes in flight a thread waits for. The store holds them until the test releases them. */
 @Tag("slow")
@@ -276,12 +281,15 @@ class ReadWaitsTest {
         second.runWithWait(() -> assertThat(name()).isEqualTo("new"));
     }
 
-    @Test
-    void anEntryIsAMissWhileANewerVersionIsOnItsWay() throws Exception {
+    /** The database has a lower version after it has lost a commit. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anEntryIsAMissWhileAnotherVersionIsOnItsWay(int version) throws Exception {
         open(client(), Map.of("hibernate.cache.concord.near-cache-max-entries", "0"));
+        execute("update VersionedItem set version = 1");
         name();
         assertThat(selects(factory, this::name)).isZero();
-        execute("update VersionedItem set name = 'new', version = 1");
+        execute("update VersionedItem set name = 'new', version = " + version);
         isHeld = command -> true;
         first.run(this::queryItems);
         second.runWithoutWait(() -> assertThat(name()).isEqualTo("new"));
@@ -312,11 +320,10 @@ class ReadWaitsTest {
 
     @Test
     @Tag("each-version")
-    void aLoopOfInsertsLeavesTheWaitToTheNextCacheableQuery() throws SQLException {
+    void aLoopOfInsertsLeavesTheWaitToTheNextQuery() throws SQLException {
         open(local());
         visits();
         insertAndHoldUnlocks(5);
-        first.runWithoutWait(this::name);
         second.run(() -> assertThat(visits()).isEqualTo(5));
         assertThat(first.runWithWait(this::visits)).isOne();
         assertThat(first.run(() -> assertThat(visits()).isEqualTo(5))).isZero();
@@ -352,5 +359,39 @@ class ReadWaitsTest {
             assertThat(visitsIn(session)).isOne();
         }));
         assertThat(visits()).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotAtALevelThatIsNotDetectedKeepsItsTimestampToo() throws SQLException {
+        open(local());
+        insertAndHoldUnlocks(1);
+
+        first.run(() -> factory.inTransaction(session -> {
+            Connection unobserved = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session);
+            assertThatNoException().isThrownBy(() -> unobserved.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
+            release.complete(null);
+            session.createSelectionQuery("from Visit", Visit.class).list();
+            second.run(() -> {
+                insert();
+                visits();
+            });
+            session.setCacheMode(CacheMode.REFRESH);
+            assertThat(visitsIn(session)).isOne();
+        }));
+
+        first.run(() -> assertThat(visits()).isEqualTo(2));
+    }
+
+    @Test
+    void aSelectBeforeTheCacheableQueryDoesNotOutdateItsResult() throws SQLException {
+        open(local());
+        insertAndHoldUnlocks(1);
+
+        first.runWithWait(() -> factory.inTransaction(session -> {
+            session.find(VersionedItem.class, 1L);
+            visitsIn(session);
+        }));
+
+        assertThat(first.run(this::visits)).isZero();
     }
 }

@@ -122,7 +122,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             lostCommits.onLowerVersion(fromPrimary);
         }
         return order == 0
-                && load.put(value, rowVersion, cached -> compare(rowVersion, key, cached) > 0, outcome -> {
+                && load.put(value, rowVersion, cached -> compare(rowVersion, key, cached) != 0, outcome -> {
                     Bytes replaced = outcome.beforeValue();
                     if (replaced != null) {
                         context().store().runLater(() -> {

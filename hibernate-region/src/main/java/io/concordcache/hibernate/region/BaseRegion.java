@@ -300,6 +300,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
             return MissReason.BYPASSED_OUTBOX_LEASE;
         }
         OpenCache from = opened();
+        PendingWrite write = from.writer.inFlight(key); // it may complete just after the read
         long began = isLocal ? 0 : System.nanoTime();
         Object value = from.writer.isOverdue(key) ? MissReason.STORE_SLOW : from.reader.lookUp(key, tag, isVisible);
         if (!isLocal) {
@@ -308,7 +309,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
-        return !(value instanceof MissReason) && from.writer.isBeingReplaced(key, value) ? MissReason.OUTDATED : value;
+        return write != null && !(value instanceof MissReason) && write.contradicts(value) ? MissReason.OUTDATED : value;
     }
 
     @Override

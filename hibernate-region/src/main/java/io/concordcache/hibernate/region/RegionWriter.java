@@ -106,7 +106,7 @@ public final class RegionWriter {
      * Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch. On a cluster only the calling thread
      * waits for it, because the database answers the others sooner.
      *
-     * @param replaces whether the state is newer than a cached value, which is then a miss for other threads
+     * @param replaces whether the state has another row version than a cached value, which is then a miss for other threads
      * @param followUp runs on a store thread, and must not block; reads that wait for the load also wait for its result, unless that is null
      */
     public boolean offerLoad(
@@ -237,10 +237,9 @@ public final class RegionWriter {
         return pending.computeIfPresent(key, (same, write) -> write.joined()) != null;
     }
 
-    /** Returns whether a load in flight is about to replace this cached value. */
-    boolean isBeingReplaced(Bytes key, Object cached) {
+    @Nullable PendingWrite inFlight(Bytes key) {
         PendingWrite write = pending.get(key);
-        return write != null && !write.done().isDone() && write.replaces().test(cached);
+        return write == null || write.done().isDone() ? null : write;
     }
 
     /** Returns whether only other threads wait for the key's write in flight. */

@@ -106,21 +106,19 @@ public final class StatementInvalidator implements StatementListener {
 
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
         context.checkTenant(execution.getSession());
+        TransactionSync transaction = TransactionSync.of(execution.getSession());
+        transaction.view().awaitUnlocksOfSpaces();
         context.database()
                 .beforeRead(
                         query.getAffectedTableNames(),
                         execution.getSession(),
                         () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query));
-        TransactionSync transaction = TransactionSync.of(execution.getSession());
         if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());
         }
         Runnable endOrigin =
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
         Runnable endReads = transaction.reads().beginQuery(query);
-        if (Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())) {
-            transaction.beforeCacheableQuery();
-        }
         transaction.connection().setQueryDue(true);
         return () -> {
             endOrigin.run();

@@ -105,14 +105,15 @@ public final class ReadView {
         return store.nowAfterOwnUnlocks();
     }
 
-    /**
-     * Waits for the thread's unlocks of query spaces, which would outdate the result of a query that begins now. Returns a timestamp
-     * after them if the query shows all commits before it, and otherwise 0.
-     */
-    long queryTimestamp() {
-        if (store.awaitOwnUnlocksOfSpaces()) {
+    /** Waits for the thread's unlocks of query spaces, which would outdate cached results. A timestamp from before the first statement holds at any isolation level. */
+    public void awaitUnlocksOfSpaces() {
+        if (!mayHaveSnapshot && store.awaitOwnUnlocksOfSpaces()) {
             afterUnlocks = store.now();
         }
+    }
+
+    /** Returns a timestamp after those unlocks if a query shows all commits before it, and otherwise 0. */
+    long queryTimestamp() {
         return afterUnlocks != Stamp.ZERO && isolation.isCertainlyReadCommitted() ? afterUnlocks : Stamp.ZERO;
     }
 

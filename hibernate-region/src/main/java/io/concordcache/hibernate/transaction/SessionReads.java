@@ -32,7 +32,6 @@ public final class SessionReads {
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
         private boolean isResultOmitted;
-        private long began;
 
         private Query(JdbcOperationQuery statement) {
             this.statement = statement;
@@ -65,15 +64,6 @@ public final class SessionReads {
 
         public boolean isResultOmitted() {
             return isResultOmitted;
-        }
-
-        /** Returns a timestamp before which the statement shows all commits, or 0 if only the transaction's is known. */
-        long began() {
-            return began;
-        }
-
-        void setBegan(long timestamp) {
-            began = timestamp;
         }
 
         public void setOnSuccess(Runnable action) {

@@ -8,7 +8,6 @@ import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
@@ -127,16 +126,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return shared().startNanos();
     }
 
-    /** Follows {@link SessionReads#beginQuery}. */
-    public void beforeCacheableQuery() {
-        Objects.requireNonNull(reads.query()).setBegan(view().queryTimestamp());
-    }
-
     /** Hibernate stores this with the result of the running query. */
     @Override
     public long getCachingTimestamp() {
-        SessionReads.Query query = reads.query();
-        return view().loadTimestamp(Math.max(shared().startTimestamp(), query == null ? Stamp.ZERO : query.began()));
+        return view().loadTimestamp(Math.max(shared().startTimestamp(), view().queryTimestamp()));
     }
 
     /** Returns the timestamp before which all statements of the transaction show all commits. */

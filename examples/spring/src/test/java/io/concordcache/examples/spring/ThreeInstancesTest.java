@@ -126,9 +126,15 @@ class ThreeInstancesTest {
             assertThat(second.get("/quotes/coffee")).isEqualTo("{\"item\":\"coffee\",\"price\":6}");
             assertThat(second.hits()).isEqualTo(hits + 1);
 
-            assertThat(first.get("/countries/de")).isEqualTo("Germany");
-            execute(database, "delete from country where code = 'de'"); // bypasses the cache
-            assertThat(second.get("/countries/de")).isEqualTo("Germany");
+            long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+            String country;
+            do { // a request does not wait until its load is cached
+                execute(database, "merge into country values ('de', 'Germany')");
+                assertThat(first.get("/countries/de")).isEqualTo("Germany");
+                execute(database, "delete from country where code = 'de'"); // bypasses the cache
+                country = second.get("/countries/de");
+            } while (!country.equals("Germany") && System.nanoTime() - deadline < 0);
+            assertThat(country).isEqualTo("Germany");
 
             assertThat(first.get("/visits")).isEqualTo("1");
             assertThat(second.get("/visits")).isEqualTo("2");
