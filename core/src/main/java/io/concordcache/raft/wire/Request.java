@@ -571,6 +571,18 @@ public sealed interface Request {
         }
     }
 
+    /**
+     * Requests a voter's {@link Response.Readiness} before a transfer of leadership. Releases up to 0.5.0 reject this.
+     *
+     * @param index the commit index that the leader sends to its followers
+     */
+    record Readiness(long index) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.membership();
+        }
+    }
+
     /** Requests a member's {@link Response.Usage}. */
     record Usage() implements Request {
         @Override

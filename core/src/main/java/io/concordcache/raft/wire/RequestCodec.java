@@ -91,7 +91,8 @@ public final class RequestCodec {
         READ_CHANGES,
         USAGE_REPORT,
         USAGE,
-        RELEASES
+        RELEASES,
+        READINESS
     }
 
     private RequestCodec() {}
@@ -198,6 +199,9 @@ public final class RequestCodec {
             UsageCodec.writeReport(out, report);
         } else if (request instanceof Request.Usage) {
             EnumCodec.write(out, RequestTag.USAGE);
+        } else if (request instanceof Request.Readiness readiness) {
+            EnumCodec.write(out, RequestTag.READINESS);
+            out.writeLong(readiness.index());
         } else if (request instanceof Request.Releases releases) {
             EnumCodec.write(out, RequestTag.RELEASES);
             writeList(out, releases.ids(), ByteWriter::writeString);
@@ -385,6 +389,7 @@ public final class RequestCodec {
             case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
             case USAGE_REPORT -> UsageCodec.readReport(in);
             case USAGE -> new Request.Usage();
+            case READINESS -> new Request.Readiness(in.readLong());
             case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
             case ACTIVITY -> new Request.Activity();
             case ADD_MEMBER -> new Request.AddMember(readMember(in));

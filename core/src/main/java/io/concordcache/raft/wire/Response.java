@@ -376,6 +376,9 @@ public sealed interface Response {
         }
     }
 
+    /** Whether a voter could lead or follow a new term without delay. */
+    record Readiness(boolean isReady) implements Response {}
+
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}
 

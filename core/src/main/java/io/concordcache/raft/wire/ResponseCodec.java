@@ -85,7 +85,8 @@ public final class ResponseCodec {
         CHANGE_PAGE,
         WATCHED,
         USAGE,
-        RELEASES
+        RELEASES,
+        READINESS
     }
 
     private ResponseCodec() {}
@@ -257,6 +258,9 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Usage usage) {
             EnumCodec.write(out, ResponseTag.USAGE);
             UsageCodec.writeUsage(out, usage.usage());
+        } else if (response instanceof Response.Readiness readiness) {
+            EnumCodec.write(out, ResponseTag.READINESS);
+            out.writeByte(readiness.isReady() ? 1 : 0);
         } else if (response instanceof Response.Releases releases) {
             EnumCodec.write(out, ResponseTag.RELEASES);
             writeList(out, List.copyOf(new TreeMap<>(releases.versions()).entrySet()), (to, version) -> {
@@ -398,6 +402,7 @@ public final class ResponseCodec {
                     return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
                 });
             case USAGE -> new Response.Usage(UsageCodec.readUsage(in));
+            case READINESS -> new Response.Readiness(in.readByte() != 0);
             case RELEASES -> readReleases(in);
             case ACTIVITY -> ActivityCodec.read(in);
             case MEMORY ->

@@ -179,6 +179,7 @@ class NeedsTest {
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
         all.put(new Request.Memory(), List.of("any"));
         all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
+        all.put(new Request.Readiness(7), List.of("member"));
         all.put(new Request.Usage(), List.of("member"));
         all.put(
                 new Request.UsageReport(Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),
@@ -242,7 +243,7 @@ class NeedsTest {
                 .filter(request -> GrantsTest.refusal(grants, GrantsTest.certified("boss"), request) != null)
                 .toList();
         assertThat(closed)
-                .hasSize(7)
+                .hasSize(8)
                 .anyMatch(request -> request instanceof Request.Position)
                 .anyMatch(request -> request instanceof Request.Fetch)
                 .anyMatch(request -> request instanceof Request.Append append

@@ -94,6 +94,7 @@ class RpcCodecTest {
                 new Request.Status(true, true),
                 new Request.Activity(),
                 new Request.Usage(),
+                new Request.Readiness(7),
                 new Request.Releases(List.of("m")),
                 new Request.UsageReport(
                         Map.of(7L, new ReadCounts(1, 2)),
@@ -147,6 +148,7 @@ class RpcCodecTest {
                         new ChangeCursor(new ClusterId(1, 2), 3, 4, 5),
                         6),
                 new Response.Watched(List.of(7L)),
+                new Response.Readiness(true),
                 new Response.Releases(Map.of("m", "0.6.0")),
                 new Response.Usage(new MemberUsage(
                         Map.of("r", new ReadCounts(1, 2)),

@@ -20,6 +20,7 @@ import io.concordcache.raft.member.admin.GracefulShutdown;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.admin.MemberStatusReporter;
 import io.concordcache.raft.member.admin.MembershipMonitor;
+import io.concordcache.raft.member.admin.TransferReadiness;
 import io.concordcache.raft.member.admin.VoterReconciler;
 import io.concordcache.raft.member.history.ChangeHistory;
 import io.concordcache.raft.member.history.PeerHistories;
@@ -299,6 +300,7 @@ final class MemberComponents {
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
         monitor = new MembershipMonitor(context, identity, replicaSupervisor, statusReporter, forwarding.channels());
         levels = new FeatureLevelUpgrader(replica, backgroundCommit, monitor, settings.operationTimeout());
+        TransferReadiness readiness = new TransferReadiness(replica, forwarding.channels(), reconnector::openMissing);
         admin = new MemberAdmin(
                 settings,
                 replicaSupervisor,
@@ -309,7 +311,8 @@ final class MemberComponents {
                 clients,
                 levels,
                 budgets,
-                statusReporter);
+                statusReporter,
+                readiness);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
@@ -335,6 +338,8 @@ final class MemberComponents {
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         (request, caller) ->
                                 request instanceof Request.Usage ? new Response.Usage(statusReporter.usage()) : null,
+                        (request, caller) ->
+                                request instanceof Request.Readiness asked ? readiness.respond(asked) : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
                         (request, caller) -> watches.handle(request),
                         new RelayHandler(replica, settings.security().limits()),

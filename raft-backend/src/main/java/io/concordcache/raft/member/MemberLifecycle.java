@@ -15,6 +15,7 @@ import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -245,22 +246,49 @@ final class MemberLifecycle implements ExitHook.Task {
             }
             pauseStart(START_PAUSE_MILLIS);
         }
+        awaitUpdater(deadline);
         if (cluster.self().isLaterIncarnation()) {
             awaitConnections();
-            if (ended().isDone()) {
-                return false;
-            }
-            if (components.closed.get()) {
-                throw new StartException("the store was closed while it was starting");
-            }
-            requireReadable();
         }
+        if (ended().isDone()) {
+            return false;
+        }
+        if (components.closed.get()) {
+            throw new StartException("the store was closed while it was starting");
+        }
+        requireReadable();
         try {
             new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
         } catch (IOException e) {
             LOG.warn("The retired data in {} cannot be deleted: {}", components.directory.path(), e.toString());
         }
         return true;
+    }
+
+    /**
+     * Waits until Ratis' updater has reached the present commit index, or this member's calls would wait for that after the next
+     * change of leader. Needs no quorum. At the deadline the member starts anyway, since its data is up to date.
+     */
+    private void awaitUpdater(StartDeadline deadline) {
+        RatisMember server = components.replica.memberOrNull();
+        RatisStateMachine machine = components.replica.stateMachine();
+        long committed = machine.committedIndex();
+        while (server != null && !machine.awaitFollowed(committed, Duration.ofMillis(CATCH_UP_POLL_MILLIS))) {
+            if (!server.isRunning() || ended().isDone() || components.closed.get()) {
+                return;
+            }
+            if (deadline.hasPassed(true)) {
+                LOG.warn(
+                        "The member in {} starts although Ratis has processed its log only up to index {} of {}. Calls may fail if"
+                                + " the leader changes soon; check the CPU load and the disk",
+                        components.directory.path(),
+                        machine.followedIndex(),
+                        committed);
+                return;
+            }
+            startReporter.awaitingUpdater(machine.followedIndex(), committed);
+            pauseStart(START_PAUSE_MILLIS);
+        }
     }
 
     /**

@@ -23,6 +23,9 @@ final class StartReporter {
     private @Nullable Future<?> task;
     private int intervals;
 
+    /** Null until the replica is up to date. */
+    private @Nullable String updaterProgress;
+
     StartReporter(MemberComponents components) {
         this.components = components;
     }
@@ -39,6 +42,12 @@ final class StartReporter {
             task = null;
         }
         components.statusReporter.setStartProgress(null);
+    }
+
+    /** Reports that the replica is up to date, but Ratis' updater is not. */
+    synchronized void awaitingUpdater(long followed, long committed) {
+        updaterProgress = "catching up: Ratis has processed the log up to index " + followed + " of " + committed;
+        components.statusReporter.setStartProgress(updaterProgress);
     }
 
     private synchronized void report() {
@@ -59,7 +68,7 @@ final class StartReporter {
         }
         intervals++;
         if (intervals % INTERVALS_PER_REPORT == 0) {
-            String progress = progress(server, bytes);
+            String progress = updaterProgress == null ? progress(server, bytes) : updaterProgress;
             components.statusReporter.setStartProgress(progress);
             components.log.starting(progress);
         }

@@ -7,6 +7,9 @@ import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.Member;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -88,12 +91,14 @@ public final class FatalErrorWatchdog implements AutoCloseable {
 
     private static void transferLeadership(RatisMember leader, MemberAdmin cluster) {
         try {
-            for (MemberStatus other : cluster.status().members()) {
-                if (other.role() == Role.FOLLOWER && other.problem() == null) {
-                    LOG.warn("Transferring leadership to {} after a fatal error", other.member());
-                    var unused = leader.transferLeadership(other.member().id(), TRANSFER_TIMEOUT_MILLIS);
-                    return;
-                }
+            List<Member> healthy = cluster.status().members().stream()
+                    .filter(other -> other.role() == Role.FOLLOWER && other.problem() == null)
+                    .map(MemberStatus::member)
+                    .toList();
+            Member successor = cluster.chooseSuccessor(leader, healthy, Duration.ZERO);
+            if (successor != null) {
+                LOG.warn("Transferring leadership to {} after a fatal error", successor);
+                var unused = leader.transferLeadership(successor.id(), TRANSFER_TIMEOUT_MILLIS);
             }
         } catch (RuntimeException e) {
             LOG.debug("Leadership was not transferred", e);

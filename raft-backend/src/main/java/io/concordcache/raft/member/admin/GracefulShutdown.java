@@ -7,6 +7,7 @@ import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.ShutdownPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.wire.Request;
@@ -28,6 +29,9 @@ public final class GracefulShutdown {
     private static final Logger LOG = Log.of(GracefulShutdown.class);
     /** The fraction of the election timeout to wait for a transfer; after that an election would be as quick. */
     private static final double TRANSFER_TIMEOUT_FRACTION = 0.8;
+
+    /** How long to keep leading while another voter lags; half of the shortest grace period of container platforms. */
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long PAUSE_MILLIS = 20;
     /** How long to wait for a quorum, since others may be unreachable only briefly. */
@@ -89,7 +93,7 @@ public final class GracefulShutdown {
     }
 
     private void transferLeadership(RatisMember ending) {
-        String successor = admin.bestSuccessor(ending);
+        Member successor = admin.bestSuccessor(ending, SUCCESSOR_TIMEOUT);
         if (!ending.isLeader() || successor == null) {
             return;
         }
@@ -98,7 +102,7 @@ public final class GracefulShutdown {
         // On another thread: a Raft server that is stopping never returns from the call.
         StoreThreads.daemon("concord-hand-over")
                 .newThread(() -> {
-                    var unused = ending.transferLeadership(successor, millis)
+                    var unused = ending.transferLeadership(successor.id(), millis)
                             .handle((done, failure) -> failure == null
                                     ? transferred.complete(null)
                                     : transferred.completeExceptionally(failure));

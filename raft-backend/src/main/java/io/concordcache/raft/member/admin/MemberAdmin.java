@@ -31,6 +31,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -53,6 +54,9 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
+    /** How long a requested transfer waits for lagging voters; well within a remote caller's default timeout. */
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(2);
+
     /** Must not change: joining members of release 0.3.0 match this text. */
     private static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
 
@@ -69,6 +73,7 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
     private final PeerDataLimits budgets;
     private final MemberStatusReporter reporter;
     private final UsageCollector usage;
+    private final TransferReadiness readiness;
 
     private record Addition(Member member, CompletableFuture<?> done) {}
 
@@ -85,7 +90,9 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
             ClientLeaseManager clients,
             FeatureLevelUpgrader levels,
             PeerDataLimits budgets,
-            MemberStatusReporter reporter) {
+            MemberStatusReporter reporter,
+            TransferReadiness readiness) {
+        this.readiness = readiness;
         this.reporter = reporter;
         this.budgets = budgets;
         this.levels = levels;
@@ -470,18 +477,29 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
     }
 
     /**
-     * Returns the id of the best successor as leader; null if no other voter responds or this member is not the leader.
+     * Returns the best successor as leader; null if no other voter responds or this member is not the leader.
+     *
+     * @param timeout how long to wait for lagging voters
      */
     @Nullable
-    String bestSuccessor(RatisMember leading) {
-        List<String> successors = leading.successors();
-        Set<String> answering = monitor.prober()
-                .reachableIds(new Membership(
-                        leading.membership().voters().stream()
-                                .filter(voter -> successors.contains(voter.id()))
-                                .toList(),
-                        List.of()));
-        return successors.stream().filter(answering::contains).findFirst().orElse(null);
+    Member bestSuccessor(RatisMember leading, Duration timeout) {
+        Membership now = leading.membership();
+        List<Member> candidates = leading.successors().stream()
+                .flatMap(id -> now.voters().stream().filter(voter -> voter.id().equals(id)))
+                .toList();
+        Set<String> answering = monitor.prober().reachableIds(new Membership(candidates, List.of()));
+        return chooseSuccessor(
+                leading,
+                candidates.stream()
+                        .filter(voter -> answering.contains(voter.id()))
+                        .toList(),
+                timeout);
+    }
+
+    /** See {@link SuccessorChooser#choose}. */
+    @Nullable
+    Member chooseSuccessor(RatisMember leading, List<Member> candidates, Duration timeout) {
+        return new SuccessorChooser(readiness::query, leading::isLeader, System::nanoTime).choose(candidates, timeout);
     }
 
     private void transfer(String id) {
@@ -490,15 +508,18 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
             forward(new Request.Transfer(id), settings.operationTimeout());
             return;
         }
-        String successor = id.isEmpty() ? bestSuccessor(member) : id;
-        List<Member> members = member.members();
+        Duration timeout = Collections.min(
+                List.of(SUCCESSOR_TIMEOUT, settings.operationTimeout().dividedBy(2)));
+        Member successor = id.isEmpty() ? bestSuccessor(member, timeout) : findByIdOrName(id, member.members());
         if (successor == null) {
             throw new StoreUnavailableException("not transferred: no other voter responds");
         }
+        if (!id.isEmpty() && member.successors().contains(successor.id())) {
+            var unused = chooseSuccessor(member, List.of(successor), timeout); // only waits
+        }
         awaitChange(
                 member.transferLeadership(
-                        findByIdOrName(successor, members).id(),
-                        settings.operationTimeout().toMillis()),
+                        successor.id(), settings.operationTimeout().toMillis()),
                 "transferred");
     }
 

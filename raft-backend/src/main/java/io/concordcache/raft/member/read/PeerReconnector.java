@@ -49,20 +49,34 @@ public final class PeerReconnector {
     /** Pings each member once. Does not wait for responses. */
     public void checkConnections(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
-        for (Member other : others) {
-            var unused = links.ask(other).whenComplete((answer, failure) -> {
-                if (failure != null) {
-                    connections.put(other.id(), Connection.SILENT);
-                } else {
-                    onResponse(other);
-                }
-            });
-        }
+        others.forEach(this::ping);
     }
 
     /** Returns whether there is a connection to each member that responds. */
     public boolean areOpen(List<Member> others) {
         return others.stream().map(other -> connections.get(other.id())).allMatch(SETTLED::contains);
+    }
+
+    /**
+     * Pings the members that have no connection, which opens one if they respond. Does not wait.
+     *
+     * @return as {@link #areOpen}
+     */
+    public boolean openMissing(List<Member> others) {
+        others.stream()
+                .filter(other -> connections.get(other.id()) != Connection.OPEN)
+                .forEach(this::ping);
+        return areOpen(others);
+    }
+
+    private void ping(Member other) {
+        var unused = links.ask(other).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                connections.put(other.id(), Connection.SILENT);
+            } else {
+                onResponse(other);
+            }
+        });
     }
 
     private void onResponse(Member other) {

@@ -36,6 +36,7 @@ final class ClientDetector {
                 || request instanceof Request.Memory
                 || request instanceof Request.Activity
                 || request instanceof Request.Usage
+                || request instanceof Request.Readiness
                 || request instanceof Request.Fetch
                 || (request instanceof Request.Append append && !append.from().isEmpty())
                 || (request instanceof Request.Probe probe && (probe.from() != null || probe.wantsClients()));

@@ -43,6 +43,12 @@ public final class FollowerTracker {
             return info.isLeader() && info.getCurrentTerm() == term;
         }
 
+        /** Tolerates as much as Ratis does of a quorum: on a busy machine, heartbeats are often late. */
+        boolean isResponsive(LogAppender appender) {
+            return appender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
+                    < division.properties().maxRpcTimeoutMs();
+        }
+
         boolean votes(LogAppender appender) {
             return division.getRaftConf().getCurrentPeers().stream()
                     .anyMatch(voter -> voter.getId().equals(appender.getFollowerId()));
@@ -217,7 +223,9 @@ public final class FollowerTracker {
         Leadership now = lead;
         return now == null
                 ? List.of()
-                : successors(alive().filter(now::votes)
+                : successors(running()
+                        .filter(now::votes)
+                        .filter(now::isResponsive)
                         .map(appender -> new Successor(
                                 RaftPeers.memberId(appender.getFollowerId()),
                                 appender.getFollower().getMatchIndex()))

@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -65,6 +66,7 @@ import org.slf4j.Logger;
 public final class RatisStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = Log.of(RatisStateMachine.class);
+    private static final long UPDATER_POLL_NANOS = 2_000_000;
 
     private final LogObserver watch;
     private volatile StateMachineListener listener;
@@ -359,6 +361,31 @@ public final class RatisStateMachine extends BaseStateMachine {
     public long committedIndex() {
         ServerComponents now = components;
         return now == null ? -1 : now.log().getLastCommittedIndex();
+    }
+
+    /**
+     * Returns the last index that Ratis' updater has processed, or -1 for none. It may be far behind the applied index, and no entry
+     * of a new term is applied until it has caught up.
+     */
+    public long followedIndex() {
+        ServerComponents now = components;
+        return now == null ? -1 : now.log().followedIndex();
+    }
+
+    /** Waits until Ratis' updater has processed this index. Returns false after the timeout or an interrupt. */
+    public boolean awaitFollowed(long index, Duration timeout) {
+        long began = System.nanoTime();
+        while (followedIndex() < index) {
+            ServerComponents now = components;
+            if (now == null
+                    || System.nanoTime() - began >= timeout.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            now.internals().wakeUpdater();
+            LockSupport.parkNanos(UPDATER_POLL_NANOS);
+        }
+        return true;
     }
 
     /** Returns the epochs of every entry that a reader has seen. */

@@ -1,0 +1,76 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.NotSentException;
+import io.concordcache.raft.member.admin.SuccessorChooser.State;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.Voters;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks and answers whether a voter is ready for a new term: Ratis' updater keeps up with the leader's log, and the connections
+ * for the election are open. Thread-safe.
+ */
+public final class TransferReadiness {
+    /** A time rather than a number of entries, because under load the updater is always some entries behind. */
+    private static final Duration TOLERATED_LAG = Duration.ofMillis(200);
+
+    private static final long QUERY_MILLIS = 1_000;
+
+    /** Longer than a query waits, because a call that times out closes the connection. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Replica replica;
+    private final MemberChannels channels;
+    private final Predicate<List<Member>> connect;
+
+    /** @param connect begins to open the election connections to these members, and returns whether they are open */
+    public TransferReadiness(Replica replica, MemberChannels channels, Predicate<List<Member>> connect) {
+        this.replica = replica;
+        this.channels = channels;
+        this.connect = connect;
+    }
+
+    /** On a follower: responds to the leader. Blocks briefly. */
+    public Response.Readiness respond(Request.Readiness request) {
+        Voters voters = replica.member().voters();
+        if (voters == null) {
+            throw new StoreUnavailableException("this member has stopped, or is in no configuration");
+        }
+        boolean isConnected = connect.test(voters.others());
+        return new Response.Readiness(
+                isConnected && replica.stateMachine().awaitFollowed(request.index(), TOLERATED_LAG));
+    }
+
+    /** On the leader: asks a voter. Completes normally within a second. */
+    CompletableFuture<State> query(Member voter) {
+        // Checked again after the response: a voter that has just restarted may still count as silent here.
+        boolean wasConnected = connect.test(List.of(voter));
+        Request request = new Request.Readiness(replica.stateMachine().leases().stable());
+        return channels.call(voter, request, CALL_TIMEOUT)
+                .handle(TransferReadiness::stateOf)
+                .thenApply(state -> state == State.STOPPED || (wasConnected && connect.test(List.of(voter)))
+                        ? state
+                        : State.LAGGING)
+                .completeOnTimeout(State.LAGGING, QUERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    static State stateOf(@Nullable Response response, @Nullable Throwable failure) {
+        if (response instanceof Response.Readiness readiness) {
+            return readiness.isReady() ? State.READY : State.LAGGING;
+        }
+        if (response instanceof Response.Failed failed) {
+            return failed.kind() == Response.Failed.Kind.REJECTED ? State.UNKNOWN : State.STOPPED;
+        }
+        return failure instanceof NotSentException ? State.STOPPED : State.LAGGING;
+    }
+}
