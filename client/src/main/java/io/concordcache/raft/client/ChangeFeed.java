@@ -52,6 +52,9 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
+    /** How many of these pauses follow a refusal to resume. The refusals of all feeds would slow down members that are starting. */
+    private static final int PAUSES_AFTER_REFUSAL = 10;
+
     private static final long BACKLOG_PAUSE_MILLIS = 10;
     private static final long REJECTED_PAUSE_MILLIS = 2000;
 
@@ -425,9 +428,20 @@ final class ChangeFeed implements CacheStore.Subscription {
             // It writes to sockets, and this may be a reader thread.
             context.scheduler.execute(() -> servers.streamFailed(asked));
             long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;
-            var unused = context.scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
+            int pauses = failure == null && cursor != null ? PAUSES_AFTER_REFUSAL : 1;
+            var unused = context.scheduler.schedule(() -> reopen(pauses - 1), pause, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             ended = true; // the store is closing
+        }
+    }
+
+    /** Opens the stream when the outage has ended, or after this many further pauses. */
+    private void reopen(int pauses) {
+        if (pauses > 0 && servers.isInOutage()) {
+            var unused =
+                    context.scheduler.schedule(() -> reopen(pauses - 1), OUTAGE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            open();
         }
     }
 

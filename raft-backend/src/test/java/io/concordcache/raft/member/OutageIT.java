@@ -94,6 +94,35 @@ class OutageIT {
         }
     }
 
+    /** Asserts only a minimum time, which a slow machine cannot violate. */
+    @Test
+    @Tag("long")
+    void aListenerBacksOffFromAMemberThatStartsWithoutAQuorum() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3);
+                ClientStore client = client("concord", cluster.members(), Duration.ofSeconds(5), false)) {
+            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+                    .afterVersion();
+            List<Object> changes = new CopyOnWriteArrayList<>();
+            var unused = client.subscribe(cache, changes::add);
+            client.execute(put(cache));
+            await().atMost(PATIENCE).until(() -> changes.size() == 1);
+            cluster.members().forEach(member -> cluster.stop(member.id()));
+
+            try (MemberStore starting =
+                    MemberStore.open(cluster.settings(cluster.members().get(0), false))) {
+                assertThatThrownBy(client::caches).isInstanceOf(StoreException.class);
+                await().atMost(PATIENCE).until(() -> client.outage() != null && starting.outage() != null);
+                long began = System.nanoTime();
+                long refusals = client.counters().streamMessages();
+                await().atMost(PATIENCE).until(() -> client.counters().streamMessages() >= refusals + 2);
+                assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+
+                cluster.startMember(cluster.members().get(1)).execute(put(cache));
+                await().atMost(PATIENCE).until(() -> changes.size() == 2);
+            }
+        }
+    }
+
     @Test
     void aClientStartsWithoutServersAndConnectsLater() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(1)) {
