@@ -220,7 +220,7 @@ final class MemberLifecycle implements ExitHook.Task {
     private boolean awaitCluster(ClusterSettings cluster) {
         StartDeadline deadline = StartDeadline.of(components.directory.path());
         boolean hasSeenLeader = false;
-        while (components.statusReporter.leader() == null || !isUpToDate()) {
+        while (components.statusReporter.leader() == null || !isUpToDate() || !awaitUpdater(deadline)) {
             RatisMember member = components.replica.memberOrNull();
             if (ended().isDone()) {
                 return false;
@@ -246,7 +246,6 @@ final class MemberLifecycle implements ExitHook.Task {
             }
             pauseStart(START_PAUSE_MILLIS);
         }
-        awaitUpdater(deadline);
         if (cluster.self().isLaterIncarnation()) {
             awaitConnections();
         }
@@ -268,14 +267,20 @@ final class MemberLifecycle implements ExitHook.Task {
     /**
      * Waits until Ratis' updater has reached the present commit index, or this member's calls would wait for that after the next
      * change of leader. Needs no quorum. At the deadline the member starts anyway, since its data is up to date.
+     *
+     * @return false if the Raft server has stopped, and must be restarted
      */
-    private void awaitUpdater(StartDeadline deadline) {
+    private boolean awaitUpdater(StartDeadline deadline) {
         RatisMember server = components.replica.memberOrNull();
         RatisStateMachine machine = components.replica.stateMachine();
         long committed = machine.committedIndex();
         while (server != null && !machine.awaitFollowed(committed, Duration.ofMillis(CATCH_UP_POLL_MILLIS))) {
-            if (!server.isRunning() || ended().isDone() || components.closed.get()) {
-                return;
+            if (ended().isDone() || components.closed.get()) {
+                break;
+            }
+            if (!server.isRunning()) {
+                catchUp = null;
+                return false;
             }
             if (deadline.hasPassed(true)) {
                 LOG.warn(
@@ -284,11 +289,12 @@ final class MemberLifecycle implements ExitHook.Task {
                         components.directory.path(),
                         machine.followedIndex(),
                         committed);
-                return;
+                break;
             }
             startReporter.awaitingUpdater(machine.followedIndex(), committed);
             pauseStart(START_PAUSE_MILLIS);
         }
+return true;
     }
 
     /**
@@ -378,6 +384,7 @@ final class MemberLifecycle implements ExitHook.Task {
             GracefulShutdown shutdown = components.gracefulShutdown;
             if (shutdown != null) {
                 runStep(() -> shutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO));
+runStep(components.resumableStreams::reportPositions); // that may have taken seconds
             }
         }
         runStep(components.replicaSupervisor::close);

@@ -12,6 +12,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ public final class GracefulShutdown {
 
     /** Gives up after the timeout. */
     public void run(RatisMember ending, Duration timeout) {
-        transferLeadership(ending);
+        transferLeadership(ending, Collections.min(List.of(SUCCESSOR_TIMEOUT, timeout)));
         if (!cluster.hasDynamicMembership() || timeout.isZero()) {
             return;
         }
@@ -92,8 +93,8 @@ public final class GracefulShutdown {
         LOG.warn("{} shuts down without having left the cluster: {}", cluster.self(), why);
     }
 
-    private void transferLeadership(RatisMember ending) {
-        Member successor = admin.bestSuccessor(ending, SUCCESSOR_TIMEOUT);
+    private void transferLeadership(RatisMember ending, Duration successorTimeout) {
+        Member successor = admin.bestSuccessor(ending, successorTimeout);
         if (!ending.isLeader() || successor == null) {
             return;
         }

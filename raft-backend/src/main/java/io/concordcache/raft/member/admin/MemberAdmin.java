@@ -505,7 +505,7 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
     private void transfer(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            forward(new Request.Transfer(id), settings.operationTimeout());
+            forward(new Request.Transfer(id), settings.operationTimeout().plus(SUCCESSOR_TIMEOUT));
             return;
         }
         Duration timeout = Collections.min(
@@ -516,6 +516,10 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
         }
         if (!id.isEmpty() && member.successors().contains(successor.id())) {
             var unused = chooseSuccessor(member, List.of(successor), timeout); // only waits
+        }
+        if (!member.isLeader()) { // there was an election meanwhile
+            transfer(successor.id());
+            return;
         }
         awaitChange(
                 member.transferLeadership(

@@ -25,6 +25,8 @@ final class SuccessorChooser {
         /** It runs release 0.5.0 or older. */
         UNKNOWN,
         LAGGING,
+        /** It has not answered in time. */
+        SILENT,
         STOPPED
     }
 
@@ -40,19 +42,19 @@ final class SuccessorChooser {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the first of the best candidates, or null if there are none. Starts no further query after the timeout. */
+    /** Returns the first of the best candidates, or null if none is running. Starts no further query after the timeout. */
     @Nullable
     Member choose(List<Member> candidates, Duration timeout) {
         long began = nanoTime.getAsLong();
         List<State> states = queryAll(candidates);
-        while (states.contains(State.LAGGING)
+        while ((states.contains(State.LAGGING) || states.contains(State.SILENT))
                 && nanoTime.getAsLong() - began < timeout.toNanos()
                 && isLeader.getAsBoolean()
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             states = queryAll(candidates);
         }
-        return states.isEmpty() ? null : candidates.get(states.indexOf(Collections.min(states)));
+        return states.stream().allMatch(State.STOPPED::equals) ? null : candidates.get(states.indexOf(Collections.min(states)));
     }
 
     private List<State> queryAll(List<Member> candidates) {

@@ -10,10 +10,11 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +32,10 @@ public final class TransferReadiness {
 
     private final Replica replica;
     private final MemberChannels channels;
-    private final Predicate<List<Member>> connect;
+    private final Function<List<Member>, CompletableFuture<Boolean>> connect;
 
-    /** @param connect begins to open the election connections to these members, and returns whether they are open */
-    public TransferReadiness(Replica replica, MemberChannels channels, Predicate<List<Member>> connect) {
+    /** @param connect begins to open the election connections to these members, and soon tells whether they are open */
+    public TransferReadiness(Replica replica, MemberChannels channels, Function<List<Member>, CompletableFuture<Boolean>> connect) {
         this.replica = replica;
         this.channels = channels;
         this.connect = connect;
@@ -46,22 +47,18 @@ public final class TransferReadiness {
         if (voters == null) {
             throw new StoreUnavailableException("this member has stopped, or is in no configuration");
         }
-        boolean isConnected = connect.test(voters.others());
+        boolean isConnected = connect.apply(voters.others()).join();
         return new Response.Readiness(
                 isConnected && replica.stateMachine().awaitFollowed(request.index(), TOLERATED_LAG));
     }
 
     /** On the leader: asks a voter. Completes normally within a second. */
     CompletableFuture<State> query(Member voter) {
-        // Checked again after the response: a voter that has just restarted may still count as silent here.
-        boolean wasConnected = connect.test(List.of(voter));
         Request request = new Request.Readiness(replica.stateMachine().leases().stable());
         return channels.call(voter, request, CALL_TIMEOUT)
                 .handle(TransferReadiness::stateOf)
-                .thenApply(state -> state == State.STOPPED || (wasConnected && connect.test(List.of(voter)))
-                        ? state
-                        : State.LAGGING)
-                .completeOnTimeout(State.LAGGING, QUERY_MILLIS, TimeUnit.MILLISECONDS);
+                .thenCombine(connect.apply(List.of(voter)), (state, isConnected) -> isConnected ? state : Collections.max(List.of(state, State.LAGGING)))
+                .completeOnTimeout(State.SILENT, QUERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     static State stateOf(@Nullable Response response, @Nullable Throwable failure) {
@@ -71,6 +68,6 @@ public final class TransferReadiness {
         if (response instanceof Response.Failed failed) {
             return failed.kind() == Response.Failed.Kind.REJECTED ? State.UNKNOWN : State.STOPPED;
         }
-        return failure instanceof NotSentException ? State.STOPPED : State.LAGGING;
+        return failure instanceof NotSentException ? State.STOPPED : State.SILENT;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +38,8 @@ public final class PeerReconnector {
         SILENT
     }
 
+    private static final long PING_WAIT_MILLIS = 200;
+
     private static final Set<Connection> SETTLED = EnumSet.of(Connection.OPEN, Connection.SILENT);
 
     private final Links links;
@@ -49,7 +52,7 @@ public final class PeerReconnector {
     /** Pings each member once. Does not wait for responses. */
     public void checkConnections(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
-        others.forEach(this::ping);
+        for (Member other : others) { var unused = ping(other); }
     }
 
     /** Returns whether there is a connection to each member that responds. */
@@ -60,17 +63,19 @@ public final class PeerReconnector {
     /**
      * Pings the members that have no connection, which opens one if they respond. Does not wait.
      *
-     * @return as {@link #areOpen}
+     * @return {@link #areOpen} after the responses, or after a short time. Until then, a member that has just restarted counts as silent
      */
-    public boolean openMissing(List<Member> others) {
-        others.stream()
-                .filter(other -> connections.get(other.id()) != Connection.OPEN)
-                .forEach(this::ping);
-        return areOpen(others);
+    public CompletableFuture<Boolean> openMissing(List<Member> others) {
+        return CompletableFuture.allOf(others.stream()
+                        .filter(other -> connections.get(other.id()) != Connection.OPEN)
+                        .map(this::ping)
+                        .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(PING_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .handle((none, failure) -> areOpen(others));
     }
 
-    private void ping(Member other) {
-        var unused = links.ask(other).whenComplete((answer, failure) -> {
+    private CompletableFuture<?> ping(Member other) {
+        return links.ask(other).whenComplete((answer, failure) -> {
             if (failure != null) {
                 connections.put(other.id(), Connection.SILENT);
             } else {

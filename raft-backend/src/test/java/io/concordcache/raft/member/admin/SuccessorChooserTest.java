@@ -40,6 +40,8 @@ class SuccessorChooserTest {
 
     @Test
     void takesTheBestAtTheTimeout() {
+        assertThat(choose(round -> State.STOPPED, State.STOPPED)).isNull();
+        assertThat(choose(round -> State.SILENT, State.LAGGING)).isEqualTo(SECOND);
         assertThat(choose(round -> State.LAGGING, State.READY)).isEqualTo(SECOND);
         assertThat(choose(round -> State.LAGGING, State.UNKNOWN)).isEqualTo(SECOND);
         assertThat(choose(round -> State.LAGGING, State.STOPPED)).isEqualTo(FIRST);
