@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /** Runs {@code concord} servers and commands as child processes, and ends them on close or Ctrl-C. */
 final class Servers implements AutoCloseable {
@@ -32,13 +33,37 @@ final class Servers implements AutoCloseable {
 
     /** Starts a one-member cluster on loopback for each name. Returns their addresses, in order, once all listen. */
     List<String> start(List<String> names) throws IOException, InterruptedException {
+        return awaitAll(launchServers(Cluster.members(names), (name, address) -> List.of("--listen", address)));
+    }
+
+    /** Starts one cluster of these members. Returns their addresses once all listen. */
+    List<String> startCluster(List<String> members) throws IOException, InterruptedException {
+        return awaitAll(launchCluster(members));
+    }
+
+    /** Like {@link #startCluster}, without waiting. Members that ran before keep their data. */
+    Map<String, Process> launchCluster(List<String> members) throws IOException {
+        return launchServers(members, (name, address) -> List.of("--members", String.join(",", members), "--member", name));
+    }
+
+    private Map<String, Process> launchServers(List<String> members, BiFunction<String, String, List<String>> options) throws IOException {
         Map<String, Process> started = new LinkedHashMap<>();
-        for (String member : Cluster.members(names)) {
+        for (String member : members) {
             String name = member.substring(0, member.indexOf('='));
             String address = member.substring(name.length() + 1);
-            String data = directory.resolve(name).toString();
-            started.put(address, launch(log(address), List.of("server", "--listen", address, "--directory", data)));
+            List<String> arguments = new ArrayList<>(List.of("server", "--directory", directory.resolve(name).toString()));
+            arguments.addAll(options.apply(name, address));
+            started.put(address, launch(log(address), arguments));
         }
+        return started;
+    }
+
+    synchronized void killAll() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
+
+    private List<String> awaitAll(Map<String, Process> started) throws IOException, InterruptedException {
         for (Map.Entry<String, Process> server : started.entrySet()) {
             awaitListening(server.getKey(), server.getValue());
         }
@@ -103,7 +128,7 @@ final class Servers implements AutoCloseable {
             return;
         }
         closed = true;
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        killAll();
         try {
             Cluster.deleteTree(directory);
         } catch (IOException e) {

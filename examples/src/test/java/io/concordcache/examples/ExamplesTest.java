@@ -314,6 +314,20 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
+    void instancesKeepSellingWithoutServers() throws Exception {
+        Outage.show(new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"));
+        System.out.println(printed());
+        assertThat(printed())
+                .containsPattern("starting three servers.*\\R.*; [1-9]\\S* reads from the cache")
+                .containsPattern("killing all servers.*\\R  100 sales.*; 0 reads from the cache")
+                .containsPattern("restarting the servers.*\\R.*; [1-9]\\S* reads from the cache")
+                .contains("none failed, and no read was stale");
+        assertThat(children()).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
     void hibernate() {
         int code = Shop.run(new PrintStream(printed, true, StandardCharsets.UTF_8), "--requests", "2000");
         assertThat(printed()).contains("requests   2,000", "queries    ", "B reads 777,777, with 0 queries");
