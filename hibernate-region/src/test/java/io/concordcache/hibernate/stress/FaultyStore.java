@@ -38,7 +38,11 @@ final class FaultyStore implements InvocationHandler {
         /** A node uses the cache however long ago it last polled for SQL changes. */
         NO_LAG_CHECK,
         /** What a replica returns is cached as if it were current. */
-        NO_REPLICA_LAG
+        NO_REPLICA_LAG,
+        /** A commit through the outbox does not block renewals of the lease. */
+        NO_SHARE_LOCK,
+        /** A commit through the outbox does not wait for leases to end, because it always reads the same token. */
+        NO_LEASE_WAIT
     }
 
     private final Object target;

@@ -38,6 +38,12 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
         ASYNC_UNLOCK,
         /** An unlock with new state was not awaited. */
         ASYNC_FILL,
+        /** A transaction has committed with outbox rows. */
+        OUTBOX_COMMIT,
+        /** Snapshot isolation has aborted a transaction at a statement of the cache. */
+        SNAPSHOT_ABORT,
+        /** The cache has failed a transaction for another reason. */
+        CACHE_FAILURE,
         /** More hits were verified. Words: their number, how many were wrong, and the role. */
         VERIFIED,
         /** A process's second-level cache hits and misses, its query cache hits, and its transactions on the replica. */

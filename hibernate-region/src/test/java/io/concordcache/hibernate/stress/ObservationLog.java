@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
 /** A process's log file of observations. Lines are unbuffered, because the process may be killed at any moment. */
 final class ObservationLog {
     private final FileOutputStream file;
     private final AtomicLong reads = new AtomicLong();
+    private final AtomicLongArray totals = new AtomicLongArray(Observation.Kind.values().length);
 
     ObservationLog(Path path) throws IOException {
         file = new FileOutputStream(path.toFile(), true);
@@ -45,9 +47,15 @@ final class ObservationLog {
         return reads.getAndSet(0);
     }
 
+    /** Returns the number of observations that this process has written. */
+    long total(Observation.Kind what) {
+        return totals.get(what.ordinal());
+    }
+
     void write(Observation observation) {
         try {
             file.write(observation.line().getBytes(StandardCharsets.US_ASCII));
+            totals.incrementAndGet(observation.what().ordinal());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /**
  * Runs the applications and their shared database, each in its own process and network namespace. The applications are
  * the members of the cache cluster, except the last, which is a client. Those with even numbers await no unlock.
- * Closing stops all processes and keeps their logs.
+ * With {@link Workload#WITH_LEASE}, the first two members are servers. Closing stops all processes and keeps their logs.
  */
 final class StressCluster implements AutoCloseable {
     static final int ROWS = 8;
@@ -112,7 +112,11 @@ final class StressCluster implements AutoCloseable {
         }
     }
 
-    record Setup(Database database, Workload workload, Canary canary, Verification verification) {
+    record Setup(Database database, Workload workload, Canary canary, Verification verification, String urlOptions) {
+        Setup(Database database, Workload workload, Canary canary, Verification verification) {
+            this(database, workload, canary, verification, "");
+        }
+
         Setup(Database database, Workload workload, Canary canary) {
             this(database, workload, canary, Verification.OFF);
         }
@@ -132,6 +136,7 @@ final class StressCluster implements AutoCloseable {
     }
 
     private final Database database;
+    private final String urlOptions;
     private final Path directory;
     private final Path databaseDirectory;
     private final Workload workload;
@@ -150,13 +155,14 @@ final class StressCluster implements AutoCloseable {
 
     StressCluster(Setup setup, Path directory, Path databaseDirectory, Random random) throws Exception {
         this.database = setup.database;
+        this.urlOptions = setup.urlOptions;
         this.workload = setup.workload;
         this.canary = setup.canary;
         this.verification = setup.verification;
         this.directory = directory;
         this.databaseDirectory = databaseDirectory;
         this.logs = emptyLogDirectory(
-                database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED"));
+                database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED") + urlOptions.replaceAll("(%..|\\W)+", "-"));
         this.random = random;
         this.agent = Skew.agent(Skew.class, directory);
         try {
@@ -188,7 +194,7 @@ final class StressCluster implements AutoCloseable {
                                 String.valueOf(random.nextLong())));
             }
             for (int i = 1; i <= COUNT; i++) {
-                startApplication(i, 0);
+                startNode(i, 0);
             }
             for (int i = 1; i <= COUNT; i++) {
                 assertThat(awaitUp(i)).startsWith("up ");
@@ -255,7 +261,7 @@ final class StressCluster implements AutoCloseable {
         start(
                 SERVER,
                 java(List.of(), "server", "concord:local?plaintext=allowed&members=" + address + "&member=" + address));
-        assertThat(awaitUp(SERVER)).as("see %s", errors(SERVER)).isEqualTo("up");
+        assertThat(awaitUp(SERVER)).as("see %s", errors(SERVER)).startsWith("up ");
     }
 
     /** Kills the server during a burst of writes, and starts an empty one. */
@@ -282,7 +288,11 @@ final class StressCluster implements AutoCloseable {
                         + directory.resolve("member-" + number);
     }
 
-    private void startApplication(int number, long aheadMillis) throws IOException {
+    private void startNode(int number, long aheadMillis) throws IOException {
+        if (servers().contains(number)) {
+            start(number, java(List.of("-javaagent:" + agent + "=" + aheadMillis), "server", storeUri(number)));
+            return;
+        }
         start(
                 number,
                 java(
@@ -294,13 +304,31 @@ final class StressCluster implements AutoCloseable {
                                 "-Dhibernate.cache.concord.await-unlock=" + (number % 2 != 0)),
                         "application",
                         storeUri(number),
-                        url(),
+                        url() + urlOptions,
                         notes(number).toString(),
                         String.valueOf(ROWS),
                         canary.toString(),
                         String.valueOf(random.nextLong()),
                         String.valueOf(THREADS),
                         String.valueOf(workload.pauseNanos())));
+    }
+
+    /** Returns the members that run no application. */
+    List<Integer> servers() {
+        return workload == Workload.WITH_LEASE ? List.of(1, 2) : List.of();
+    }
+
+    List<Integer> applications() {
+        return IntStream.rangeClosed(servers().size() + 1, COUNT).boxed().toList();
+    }
+
+    /** Waits until the client knows a leader. */
+    int leader() {
+        String answer = ask(COUNT, "leader");
+        return IntStream.rangeClosed(1, MEMBERS)
+                .filter(number -> answer.contains(network.member(number).address()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Path notes(int number) {
@@ -333,11 +361,11 @@ final class StressCluster implements AutoCloseable {
         return ahead;
     }
 
-    private void send(int number, String command) {
+    void send(int number, String command) {
         Objects.requireNonNull(running.get(number)).to.println(command);
     }
 
-    private String ask(int number, String command) {
+    String ask(int number, String command) {
         send(number, command);
         String answer = awaitUp(number);
         assertThat(answer)
@@ -348,7 +376,7 @@ final class StressCluster implements AutoCloseable {
 
     /** Waits until each application has another cache hit. The totals omit what a killed one did since the previous call. */
     Usage awaitHits() {
-        for (int i = 1; i <= COUNT; i++) {
+        for (int i : applications()) {
             String[] words = ask(i, "report").split(" ");
             usage = new Usage(
                     usage.reads + Long.parseLong(words[1]),
@@ -416,7 +444,7 @@ final class StressCluster implements AutoCloseable {
         }
     }
 
-    private void begin(Fault fault, int number) throws Exception {
+    void begin(Fault fault, int number) throws Exception {
         switch (fault) {
             case KILL -> process(number).toHandle().destroyForcibly();
             case DIE_LOCK_SENT -> send(number, "die " + WriteAttempt.Point.LOCK_SENT);
@@ -430,7 +458,7 @@ final class StressCluster implements AutoCloseable {
         }
     }
 
-    private void end(Fault fault, int number) throws Exception {
+    void end(Fault fault, int number) throws Exception {
         switch (fault) {
             case KILL, DIE_LOCK_SENT, DIE_LOCKED, DIE_COMMITTED, DIE_UNLOCK_SENT ->
                 assertThat(process(number).waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
@@ -469,9 +497,9 @@ final class StressCluster implements AutoCloseable {
         }
     }
 
-    private void restart(int number) throws Exception {
+    void restart(int number) throws Exception {
         long ahead = randomClockOffset();
-        startApplication(number, ahead);
+        startNode(number, ahead);
         String up = awaitUp(number);
         assertThat(up).as(Files.readString(errors(number))).startsWith("up ");
         assertThat(Long.parseLong(up.substring(3)) - System.currentTimeMillis())
@@ -514,7 +542,7 @@ final class StressCluster implements AutoCloseable {
 
     /** Returns the observations of all processes. Call it when they are stopped. */
     Stream<Observation> notes() {
-        int first = workload == Workload.WITH_SQL ? OUTSIDE : 1;
+        int first = workload == Workload.WITH_SQL ? OUTSIDE : applications().get(0);
         return IntStream.rangeClosed(first, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
     }
 

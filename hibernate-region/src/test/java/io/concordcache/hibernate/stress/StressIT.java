@@ -113,7 +113,7 @@ class StressIT {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "NO_LAG_CHECK"})
+            names = {"NONE", "NO_LAG_CHECK", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
     @Tag("long")
     @Tag("canary")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {

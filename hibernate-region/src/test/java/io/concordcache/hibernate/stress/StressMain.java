@@ -25,6 +25,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -52,7 +53,7 @@ final class StressMain {
         switch (args[0]) {
             case "server" -> {
                 var unused = open(URI.create(args[1]));
-                System.out.println("up");
+                System.out.println("up " + System.currentTimeMillis());
                 readCommands(Map.of());
             }
             case "owner" -> createOwner(Database.valueOf(args[1]), args[2]);
@@ -119,8 +120,8 @@ final class StressMain {
     private static void tables(String url, int rows) throws SQLException {
         awaitDatabase(url);
         boolean hasTriggers = Workload.ofThisProcess() == Workload.WITH_SQL;
-        // Only a session factory with the cache installs triggers.
-        StandardServiceRegistryBuilder registry = hasTriggers
+        // Only a session factory with the cache installs triggers and creates the lease's tables.
+        StandardServiceRegistryBuilder registry = hasTriggers || Workload.ofThisProcess() == Workload.WITH_LEASE
                 ? cachedDatabase(url, open(URI.create("concord:local")))
                 : database(url).applySetting("hibernate.cache.use_second_level_cache", "false");
         try (SessionFactory factory = open(registry.applySetting("hibernate.hbm2ddl.auto", "create"))) {
@@ -157,7 +158,11 @@ final class StressMain {
             int threads,
             long pauseNanos)
             throws IOException, ReflectiveOperationException {
-        StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(open(store), canary, notes));
+        CacheStore opened = open(store);
+        StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(opened, canary, notes));
+        if (Workload.ofThisProcess() == Workload.WITH_LEASE) {
+            registry.applySetting("hibernate.connection.datasource", new LeaseConnections(database, canary));
+        }
         if (Workload.ofThisProcess() == Workload.WITH_REPLICA) {
             registry.applySetting("hibernate.connection.provider_class", new RoutingConnections(database));
         }
@@ -180,7 +185,17 @@ final class StressMain {
             start(new VerificationLog(factory, notes), "verification-log");
         }
         Statistics seen = factory.getStatistics();
-        readCommands(Map.of("report", () -> report(seen, notes)));
+        Map<String, Runnable> commands = new HashMap<>();
+        commands.put("report", () -> report(seen, notes));
+        commands.put("leader", () -> reportLeader(opened));
+        commands.put("isolation", () -> factory.inSession(session -> System.out.println("up " + session.doReturningWork(Connection::getTransactionIsolation))));
+        for (Kind kind : Kind.values()) {
+            commands.put("await " + kind, () -> {
+                awaitIncrease(kind.name(), () -> notes.total(kind));
+                System.out.println("up");
+            });
+        }
+        readCommands(commands);
         notes.read(
                 Kind.STATISTICS,
                 0,
@@ -214,6 +229,12 @@ final class StressMain {
         long misses = seen.getSecondLevelCacheMissCount() + seen.getQueryCacheMissCount();
         seen.clear();
         System.out.println("up " + notes.takeReadCount() + " " + hits + " " + misses);
+    }
+
+    private static void reportLeader(CacheStore store) {
+        String leader = await("a leader").dontCatchUncaughtExceptions().ignoreExceptions().atMost(RECOVERY_TIMEOUT)
+                .until(() -> store.admin().status().leader(), Objects::nonNull);
+        System.out.println("up " + leader);
     }
 
     private static void outsideWriter(OutsideWriter writer) throws IOException {
@@ -270,6 +291,9 @@ final class StressMain {
                 switch (words[0]) {
                     case "clock" -> Skew.set(Long.parseLong(words[1]));
                     case "failing" -> FaultyStore.setFailing(Integer.parseInt(words[1]));
+                    case "pace" -> Workload.pace = Workload.Pace.valueOf(words[1]);
+                    case "hold" -> OutboxStep.valueOf(words[1]).holdNextWriter();
+                    case "release" -> OutboxStep.releaseWriter();
                     case "die" -> WriteAttempt.DEATH.set(WriteAttempt.Point.valueOf(words[1]));
                     default ->
                         Objects.requireNonNull(ofThisRole.get(line), line).run();

@@ -12,17 +12,20 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
 import org.hibernate.StatelessSession;
 import org.hibernate.Transaction;
+import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.query.MutationQuery;
 import org.hibernate.query.NativeQuery;
@@ -33,6 +36,7 @@ import org.hibernate.resource.transaction.spi.TransactionStatus;
 final class StressWorker implements Runnable {
     private static final int MARKS = 4;
     private static final int WATCH_READS = 50;
+    private static final int MARIADB_RECORD_CHANGED = 1020;
 
     private final SessionFactory factory;
     private final ObservationLog notes;
@@ -61,9 +65,31 @@ final class StressWorker implements Runnable {
                 step(random.nextInt(rows));
             } catch (PersistenceException | WriteAttempt.Injected e) {
                 // rolled back after a write conflict, a missing leader or an injected failure
+                if (workload == Workload.WITH_LEASE) {
+ recordIfCausedByCache(e);
+}
             }
-            LockSupport.parkNanos(random.nextLong(pauseNanos));
+            LockSupport.parkNanos(random.nextLong(pauseNanos) * (Workload.pace == Workload.Pace.SLOW ? 20 : 1));
         }
+    }
+
+    private void recordIfCausedByCache(RuntimeException failure) {
+        List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        if (causes.stream().noneMatch(CacheException.class::isInstance)) {
+            return;
+        }
+        if (causes.stream().anyMatch(StressWorker::isSnapshotConflict)) {
+            notes.count(Kind.SNAPSHOT_ABORT);
+        } else {
+            notes.count(Kind.CACHE_FAILURE);
+            failure.printStackTrace();
+        }
+    }
+
+    /** MariaDB uses PostgreSQL's SQL state for deadlocks, but with an error code. */
+    private static boolean isSnapshotConflict(Throwable failure) {
+        return failure instanceof SQLException e
+                && (e.getErrorCode() == MARIADB_RECORD_CHANGED || (e.getErrorCode() == 0 && "40001".equals(e.getSQLState())));
     }
 
     private void step(long row) {
@@ -469,12 +495,16 @@ final class StressWorker implements Runnable {
 
     private void evict(long row) {
         var cache = factory.getCache();
+        try {
         switch (random.nextInt(5)) {
             case 0 -> cache.evictEntityData(Row.class, row);
             case 1 -> cache.evictCollectionData(Row.class.getName() + ".marks", row);
             case 2 -> cache.evictNaturalIdData(Row.class);
             case 3 -> cache.evictQueryRegions();
             default -> cache.evictAllRegions();
+        }
+        } catch (CacheException e) {
+            // an explicit eviction needs the store, also with the lease
         }
     }
 

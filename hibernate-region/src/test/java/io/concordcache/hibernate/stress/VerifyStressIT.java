@@ -73,10 +73,11 @@ class VerifyStressIT {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
     @Tag("canary")
     void aDisabledSafeguardIsReported(Canary canary) throws Exception {
         Workload workload = switch (canary) {
+            case NO_SHARE_LOCK, NO_LEASE_WAIT -> Workload.WITH_LEASE;
             case NO_REPLICA_LAG -> Workload.WITH_REPLICA;
             case NO_LAG_CHECK -> Workload.WITH_SQL;
             case NONE, NO_LOCK, COMMIT_BEFORE_ACK, ANY_LOAD -> Workload.HIBERNATE;

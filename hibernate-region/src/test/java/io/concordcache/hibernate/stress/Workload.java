@@ -11,7 +11,9 @@ enum Workload {
     /** An {@link OutsideWriter} changes the same rows as the applications. Needs PostgreSQL. */
     WITH_SQL,
     /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
-    WITH_REPLICA;
+    WITH_REPLICA,
+    /** A member and a client use the outbox lease. The other two members are servers, so they can hang by themselves. */
+    WITH_LEASE;
 
     static final Duration REPLICA_LAG = Duration.ofMillis(500);
 
@@ -19,13 +21,23 @@ enum Workload {
     /** Divides the nanosecond clock into periods of about a second; every third period is a write burst. */
     private static final int BURST_SHIFT = 30;
 
+    /** How busy the workers of this process are. */
+    enum Pace {
+        /** Leaves the CPUs to a process that starts. */
+        SLOW,
+        NORMAL,
+        ENDLESS_BURST
+    }
+
+    static volatile Pace pace = Pace.NORMAL;
+
     static Workload ofThisProcess() {
         return valueOf(System.getProperty(PROPERTY, HIBERNATE.name()));
     }
 
     /** Writes come in bursts, so that the cache fills between them. All processes share the clock. */
     static boolean isBurst() {
-        return (System.nanoTime() >> BURST_SHIFT) % 3 == 0;
+        return pace == Pace.ENDLESS_BURST || (System.nanoTime() >> BURST_SHIFT) % 3 == 0;
     }
 
     /** Returns the JVM option that selects this workload in a child process. */
@@ -40,10 +52,17 @@ enum Workload {
 
     /** Returns a worker's longest pause between steps. Frequent restarts need spare CPU time. */
     long pauseNanos() {
-        return this == WITHOUT_DISK ? 80_000_000 : 200_000;
+        return switch (this) {
+            case WITHOUT_DISK -> 80_000_000;
+            case WITH_LEASE -> 20_000_000;
+            case HIBERNATE, WITH_SQL, WITH_REPLICA -> 200_000;
+        };
     }
 
     Map<String, Object> settings() {
+        if (this == WITH_LEASE) {
+            return Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
+        }
         return this == WITH_SQL
                 ? Map.of(
                         "hibernate.cache.concord.sql-changes",

@@ -164,9 +164,14 @@ final class WriteAttempt implements Synchronization {
 
     @Override
     public void afterCompletion(int status) {
+        boolean hasOutboxRows = LeaseConnections.takeOutboxWritten();
         if (status == Status.STATUS_COMMITTED && !states.isEmpty()) {
             long now = System.nanoTime();
             notes.write(new Observation(Kind.COMMITTED, 0, now, now, name));
+            if (hasOutboxRows) {
+                notes.count(Kind.OUTBOX_COMMIT);
+                OutboxStep.COMMITTED.reach();
+            }
             reach(Point.COMMITTED);
         }
     }
