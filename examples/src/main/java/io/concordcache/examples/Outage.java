@@ -46,7 +46,8 @@ public final class Outage {
         Outage shop = new Outage(out);
         try (Connection owner = DriverManager.getConnection("jdbc:h2:mem:outage");
                 Servers servers = new Servers(installation)) {
-            String url = owner.getMetaData().getURL().replace("mem:", "tcp://127.0.0.1:" + database.getPort() + "/mem:");
+            String url =
+                    owner.getMetaData().getURL().replace("mem:", "tcp://127.0.0.1:" + database.getPort() + "/mem:");
             shop.run(servers, url + ";LOCK_TIMEOUT=" + TIMEOUT.toMillis());
         } finally {
             for (Child instance : shop.instances) {
@@ -103,7 +104,8 @@ public final class Outage {
             }
             Thread.sleep(PAUSE_MILLIS);
         }
-        out.printf("  %,d sales, the longest in %,d ms; %,d reads from the cache, %,d from the database%n",
+        out.printf(
+                "  %,d sales, the longest in %,d ms; %,d reads from the cache, %,d from the database%n",
                 sales, TimeUnit.NANOSECONDS.toMillis(longestNanos), hits, sales - hits);
     }
 

@@ -43,15 +43,18 @@ final class Servers implements AutoCloseable {
 
     /** Like {@link #startCluster}, without waiting. Members that ran before keep their data. */
     Map<String, Process> launchCluster(List<String> members) throws IOException {
-        return launchServers(members, (name, address) -> List.of("--members", String.join(",", members), "--member", name));
+        return launchServers(
+                members, (name, address) -> List.of("--members", String.join(",", members), "--member", name));
     }
 
-    private Map<String, Process> launchServers(List<String> members, BiFunction<String, String, List<String>> options) throws IOException {
+    private Map<String, Process> launchServers(List<String> members, BiFunction<String, String, List<String>> options)
+            throws IOException {
         Map<String, Process> started = new LinkedHashMap<>();
         for (String member : members) {
             String name = member.substring(0, member.indexOf('='));
             String address = member.substring(name.length() + 1);
-            List<String> arguments = new ArrayList<>(List.of("server", "--directory", directory.resolve(name).toString()));
+            List<String> arguments = new ArrayList<>(
+                    List.of("server", "--directory", directory.resolve(name).toString()));
             arguments.addAll(options.apply(name, address));
             started.put(address, launch(log(address), arguments));
         }

@@ -368,7 +368,8 @@ class ReadWaitsTest {
 
         first.run(() -> factory.inTransaction(session -> {
             Connection unobserved = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session);
-            assertThatNoException().isThrownBy(() -> unobserved.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
+            assertThatNoException()
+                    .isThrownBy(() -> unobserved.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
             release.complete(null);
             session.createSelectionQuery("from Visit", Visit.class).list();
             second.run(() -> {

@@ -309,7 +309,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
-        return write != null && !(value instanceof MissReason) && write.contradicts(value) ? MissReason.OUTDATED : value;
+        return write != null && !(value instanceof MissReason) && write.contradicts(value)
+                ? MissReason.OUTDATED
+                : value;
     }
 
     @Override

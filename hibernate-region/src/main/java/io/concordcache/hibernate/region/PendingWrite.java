@@ -19,7 +19,8 @@ record PendingWrite(
     record Loader(
             Thread thread,
             CompletableFuture<?> done,
-            Predicate<Object> replaces, @Nullable Loader next) {}
+            Predicate<Object> replaces,
+            @Nullable Loader next) {}
 
     static PendingWrite awaitedByAll(CompletableFuture<?> done, boolean isLoad) {
         return new PendingWrite(done, isLoad, null);
@@ -38,7 +39,9 @@ record PendingWrite(
             return awaitedByAll(CompletableFuture.allOf(done, load.done), false);
         }
         return new PendingWrite(
-                load.done, isLoad && load.isLoad, load.loaders == null ? null : withCaller(load.done, load.loaders.replaces));
+                load.done,
+                isLoad && load.isLoad,
+                load.loaders == null ? null : withCaller(load.done, load.loaders.replaces));
     }
 
     /** Makes this the calling thread's own load too. */

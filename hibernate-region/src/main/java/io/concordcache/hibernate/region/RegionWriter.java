@@ -237,7 +237,8 @@ public final class RegionWriter {
         return pending.computeIfPresent(key, (same, write) -> write.joined()) != null;
     }
 
-    @Nullable PendingWrite inFlight(Bytes key) {
+    @Nullable
+    PendingWrite inFlight(Bytes key) {
         PendingWrite write = pending.get(key);
         return write == null || write.done().isDone() ? null : write;
     }

@@ -94,7 +94,8 @@ final class OutboxWriter {
         if (repeated == null) {
             return;
         }
-        if (mayHaveLostRows() && !(repeated.isEmpty() && spaces.isEmpty() && roles.asMap().isEmpty())) {
+        if (mayHaveLostRows()
+                && !(repeated.isEmpty() && spaces.isEmpty() && roles.asMap().isEmpty())) {
             repeated.addAll(spaces);
             insert(new LockRequest(List.copyOf(repeated), roles.asMap(), List.of()));
         }

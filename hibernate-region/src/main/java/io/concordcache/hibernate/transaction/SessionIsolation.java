@@ -169,7 +169,7 @@ final class SessionIsolation {
         Integer declared = database.spring().level();
         return isReadCommittedByDefault(database)
                 && !mustAsk
-&& !SessionInternals.usesJta(session)
+                && !SessionInternals.usesJta(session)
                 && !isUnconfirmed
                 && !ConnectionObserver.isProvided(session)
                 && (declared == null

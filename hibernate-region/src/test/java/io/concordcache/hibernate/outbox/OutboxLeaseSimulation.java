@@ -86,11 +86,14 @@ final class OutboxLeaseSimulation {
     private final Map<Event, Integer> events;
     /** Its clock stands still. The expiry of a soft lock is a delayed unlock. */
     private final LocalStore store = Stores.local(() -> 1_000);
-    private final long cache = store.execute(new Command.CreateCache(CacheDefinition.named("rows"))).afterVersion();
+
+    private final long cache = store.execute(new Command.CreateCache(CacheDefinition.named("rows")))
+            .afterVersion();
     private final List<Node> nodes = new ArrayList<>();
     private final List<Writer> writers = new ArrayList<>();
     /** Commands and responses in flight, which arrive in any order. */
     private final List<Runnable> delayed = new ArrayList<>();
+
     private final long[] versions = new long[ROWS];
     private final List<OutboxRow> outbox = new ArrayList<>();
     private long token;
@@ -256,7 +259,8 @@ final class OutboxLeaseSimulation {
     private final class Node implements OutboxLease.Database {
         private final long originNanos = Long.MAX_VALUE - random.nextLong(60 * LEASE_NANOS);
         private final long ratePerMille = random.nextBoolean() ? 1_000 : 1_029;
-        private final OutboxLease lease = new OutboxLease(this::nanoTime, () -> canary == Canary.REUSED_TOKEN ? random.nextInt(2) : ++lastId);
+        private final OutboxLease lease =
+                new OutboxLease(this::nanoTime, () -> canary == Canary.REUSED_TOKEN ? random.nextInt(2) : ++lastId);
         private long resumesNanos;
         private boolean isCutOff;
         private boolean isRenewing;

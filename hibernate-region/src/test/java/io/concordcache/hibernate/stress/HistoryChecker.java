@@ -69,7 +69,18 @@ final class HistoryChecker {
                         .merge(attempt.number, attempt, (one, other) -> one.from > other.from ? one : other);
             }
             case COMMITTED -> committed.put(each.words().get(0), each.to());
-            case ROW, MARKS, NAMED, ALL, EARLY_LOCK, ASYNC_UNLOCK, ASYNC_FILL, OUTBOX_COMMIT, SNAPSHOT_ABORT, CACHE_FAILURE, VERIFIED, STATISTICS -> {}
+            case ROW,
+                    MARKS,
+                    NAMED,
+                    ALL,
+                    EARLY_LOCK,
+                    ASYNC_UNLOCK,
+                    ASYNC_FILL,
+                    OUTBOX_COMMIT,
+                    SNAPSHOT_ABORT,
+                    CACHE_FAILURE,
+                    VERIFIED,
+                    STATISTICS -> {}
         }
     }
 
@@ -124,7 +135,17 @@ final class HistoryChecker {
             case MARKS -> check(each, State::marks, words.get(0));
             case NAMED -> check(each, state -> state.name.equals(words.get(0)), Boolean.parseBoolean(words.get(1)));
             case ALL -> checkAll(each);
-            case BEGUN, BEGUN_OUTSIDE, COMMITTED, EARLY_LOCK, ASYNC_UNLOCK, ASYNC_FILL, OUTBOX_COMMIT, SNAPSHOT_ABORT, CACHE_FAILURE, VERIFIED, STATISTICS -> {}
+            case BEGUN,
+                    BEGUN_OUTSIDE,
+                    COMMITTED,
+                    EARLY_LOCK,
+                    ASYNC_UNLOCK,
+                    ASYNC_FILL,
+                    OUTBOX_COMMIT,
+                    SNAPSHOT_ABORT,
+                    CACHE_FAILURE,
+                    VERIFIED,
+                    STATISTICS -> {}
         }
     }
 

@@ -33,9 +33,11 @@ final class LeaseConnections extends HikariDataSource {
     @Override
     public Connection getConnection() throws SQLException {
         Connection connection = super.getConnection();
-        return proxy(Connection.class, (proxy, method, arguments) -> method.getName().equals("prepareStatement")
-                ? prepare(connection, method, arguments)
-                : call(connection, method, arguments));
+        return proxy(
+                Connection.class,
+                (proxy, method, arguments) -> method.getName().equals("prepareStatement")
+                        ? prepare(connection, method, arguments)
+                        : call(connection, method, arguments));
     }
 
     private Object prepare(Connection connection, Method method, Object[] arguments) throws Throwable {
@@ -70,7 +72,8 @@ final class LeaseConnections extends HikariDataSource {
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(LeaseConnections.class.getClassLoader(), new Class<?>[] {type}, handler));
+        return type.cast(
+                Proxy.newProxyInstance(LeaseConnections.class.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private static Object call(Object target, Method method, Object[] arguments) throws Throwable {

@@ -127,6 +127,8 @@ final class LeaseFaults {
         cluster.awaitHits();
         cluster.applications().forEach(each -> cluster.ask(each, "await " + Kind.COMMITTED));
         StressCluster.Usage usage = cluster.awaitHits();
-        System.out.printf("%d s: hits after %s; %s%n", Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(), fault, usage);
+        System.out.printf(
+                "%d s: hits after %s; %s%n",
+                Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(), fault, usage);
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
-import io.concordcache.hibernate.stress.StressCluster.Fault;
 import io.concordcache.hibernate.stress.StressCluster.Verification;
 import io.concordcache.raft.fuzz.Seeds;
 import java.nio.file.Path;
@@ -39,7 +38,8 @@ class LeaseStressIT {
     private Path databaseDirectory;
 
     static Stream<Database> databases() {
-        return Stream.of(System.getProperty("stress.database", "postgresql,mariadb").split(",", -1))
+        return Stream.of(System.getProperty("stress.database", "postgresql,mariadb")
+                        .split(",", -1))
                 .map(name -> Database.valueOf(name.toUpperCase(Locale.ROOT)));
     }
 
@@ -70,7 +70,9 @@ class LeaseStressIT {
             }
             interruptCommits(cluster, faults, List.of(anyOf(List.of(OutboxStep.values()))));
         }
-        assertThat(checkHistory(database, cluster)).containsKey(Kind.SNAPSHOT_ABORT).doesNotContainKey(Kind.CACHE_FAILURE);
+        assertThat(checkHistory(database, cluster))
+                .containsKey(Kind.SNAPSHOT_ABORT)
+                .doesNotContainKey(Kind.CACHE_FAILURE);
     }
 
     @ParameterizedTest

@@ -66,7 +66,15 @@ public final class Stress {
         try (Stream<Observation> all = ObservationLog.read(notes)) {
             all.forEach(each -> {
                 switch (each.what()) {
-                    case BEGUN, BEGUN_OUTSIDE, EARLY_LOCK, ASYNC_UNLOCK, ASYNC_FILL, OUTBOX_COMMIT, SNAPSHOT_ABORT, CACHE_FAILURE, VERIFIED -> {}
+                    case BEGUN,
+                            BEGUN_OUTSIDE,
+                            EARLY_LOCK,
+                            ASYNC_UNLOCK,
+                            ASYNC_FILL,
+                            OUTBOX_COMMIT,
+                            SNAPSHOT_ABORT,
+                            CACHE_FAILURE,
+                            VERIFIED -> {}
                     case COMMITTED -> reader.committed(each.to());
                     case ROW, MARKS, NAMED, ALL -> reader.read(each.to());
                     case STATISTICS ->

@@ -161,8 +161,8 @@ final class StressCluster implements AutoCloseable {
         this.verification = setup.verification;
         this.directory = directory;
         this.databaseDirectory = databaseDirectory;
-        this.logs = emptyLogDirectory(
-                database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED") + urlOptions.replaceAll("(%..|\\W)+", "-"));
+        this.logs = emptyLogDirectory(database + "-" + workload + "-" + canary
+                + (verification == Verification.OFF ? "" : "-VERIFIED") + urlOptions.replaceAll("(%..|\\W)+", "-"));
         this.random = random;
         this.agent = Skew.agent(Skew.class, directory);
         try {

@@ -188,7 +188,10 @@ final class StressMain {
         Map<String, Runnable> commands = new HashMap<>();
         commands.put("report", () -> report(seen, notes));
         commands.put("leader", () -> reportLeader(opened));
-        commands.put("isolation", () -> factory.inSession(session -> System.out.println("up " + session.doReturningWork(Connection::getTransactionIsolation))));
+        commands.put(
+                "isolation",
+                () -> factory.inSession(session ->
+                        System.out.println("up " + session.doReturningWork(Connection::getTransactionIsolation))));
         for (Kind kind : Kind.values()) {
             commands.put("await " + kind, () -> {
                 awaitIncrease(kind.name(), () -> notes.total(kind));
@@ -232,7 +235,10 @@ final class StressMain {
     }
 
     private static void reportLeader(CacheStore store) {
-        String leader = await("a leader").dontCatchUncaughtExceptions().ignoreExceptions().atMost(RECOVERY_TIMEOUT)
+        String leader = await("a leader")
+                .dontCatchUncaughtExceptions()
+                .ignoreExceptions()
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() -> store.admin().status().leader(), Objects::nonNull);
         System.out.println("up " + leader);
     }

@@ -66,15 +66,16 @@ final class StressWorker implements Runnable {
             } catch (PersistenceException | WriteAttempt.Injected e) {
                 // rolled back after a write conflict, a missing leader or an injected failure
                 if (workload == Workload.WITH_LEASE) {
- recordIfCausedByCache(e);
-}
+                    recordIfCausedByCache(e);
+                }
             }
             LockSupport.parkNanos(random.nextLong(pauseNanos) * (Workload.pace == Workload.Pace.SLOW ? 20 : 1));
         }
     }
 
     private void recordIfCausedByCache(RuntimeException failure) {
-        List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .toList();
         if (causes.stream().noneMatch(CacheException.class::isInstance)) {
             return;
         }
@@ -89,7 +90,8 @@ final class StressWorker implements Runnable {
     /** MariaDB uses PostgreSQL's SQL state for deadlocks, but with an error code. */
     private static boolean isSnapshotConflict(Throwable failure) {
         return failure instanceof SQLException e
-                && (e.getErrorCode() == MARIADB_RECORD_CHANGED || (e.getErrorCode() == 0 && "40001".equals(e.getSQLState())));
+                && (e.getErrorCode() == MARIADB_RECORD_CHANGED
+                        || (e.getErrorCode() == 0 && "40001".equals(e.getSQLState())));
     }
 
     private void step(long row) {
@@ -496,13 +498,13 @@ final class StressWorker implements Runnable {
     private void evict(long row) {
         var cache = factory.getCache();
         try {
-        switch (random.nextInt(5)) {
-            case 0 -> cache.evictEntityData(Row.class, row);
-            case 1 -> cache.evictCollectionData(Row.class.getName() + ".marks", row);
-            case 2 -> cache.evictNaturalIdData(Row.class);
-            case 3 -> cache.evictQueryRegions();
-            default -> cache.evictAllRegions();
-        }
+            switch (random.nextInt(5)) {
+                case 0 -> cache.evictEntityData(Row.class, row);
+                case 1 -> cache.evictCollectionData(Row.class.getName() + ".marks", row);
+                case 2 -> cache.evictNaturalIdData(Row.class);
+                case 3 -> cache.evictQueryRegions();
+                default -> cache.evictAllRegions();
+            }
         } catch (CacheException e) {
             // an explicit eviction needs the store, also with the lease
         }

@@ -73,7 +73,9 @@ class VerifyStressIT {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"NONE", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
     @Tag("canary")
     void aDisabledSafeguardIsReported(Canary canary) throws Exception {
         Workload workload = switch (canary) {

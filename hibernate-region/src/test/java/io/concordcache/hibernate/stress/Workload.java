@@ -61,7 +61,8 @@ enum Workload {
 
     Map<String, Object> settings() {
         if (this == WITH_LEASE) {
-            return Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
+            return Map.of(
+                    "hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
         }
         return this == WITH_SQL
                 ? Map.of(

@@ -294,7 +294,7 @@ final class MemberLifecycle implements ExitHook.Task {
             startReporter.awaitingUpdater(machine.followedIndex(), committed);
             pauseStart(START_PAUSE_MILLIS);
         }
-return true;
+        return true;
     }
 
     /**
@@ -384,7 +384,7 @@ return true;
             GracefulShutdown shutdown = components.gracefulShutdown;
             if (shutdown != null) {
                 runStep(() -> shutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO));
-runStep(components.resumableStreams::reportPositions); // that may have taken seconds
+                runStep(components.resumableStreams::reportPositions); // that may have taken seconds
             }
         }
         runStep(components.replicaSupervisor::close);

@@ -54,7 +54,9 @@ final class SuccessorChooser {
             LockSupport.parkNanos(PAUSE_NANOS);
             states = queryAll(candidates);
         }
-        return states.stream().allMatch(State.STOPPED::equals) ? null : candidates.get(states.indexOf(Collections.min(states)));
+        return states.stream().allMatch(State.STOPPED::equals)
+                ? null
+                : candidates.get(states.indexOf(Collections.min(states)));
     }
 
     private List<State> queryAll(List<Member> candidates) {

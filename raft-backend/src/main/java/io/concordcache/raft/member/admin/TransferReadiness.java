@@ -35,7 +35,8 @@ public final class TransferReadiness {
     private final Function<List<Member>, CompletableFuture<Boolean>> connect;
 
     /** @param connect begins to open the election connections to these members, and soon tells whether they are open */
-    public TransferReadiness(Replica replica, MemberChannels channels, Function<List<Member>, CompletableFuture<Boolean>> connect) {
+    public TransferReadiness(
+            Replica replica, MemberChannels channels, Function<List<Member>, CompletableFuture<Boolean>> connect) {
         this.replica = replica;
         this.channels = channels;
         this.connect = connect;
@@ -57,7 +58,9 @@ public final class TransferReadiness {
         Request request = new Request.Readiness(replica.stateMachine().leases().stable());
         return channels.call(voter, request, CALL_TIMEOUT)
                 .handle(TransferReadiness::stateOf)
-                .thenCombine(connect.apply(List.of(voter)), (state, isConnected) -> isConnected ? state : Collections.max(List.of(state, State.LAGGING)))
+                .thenCombine(
+                        connect.apply(List.of(voter)),
+                        (state, isConnected) -> isConnected ? state : Collections.max(List.of(state, State.LAGGING)))
                 .completeOnTimeout(State.SILENT, QUERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 

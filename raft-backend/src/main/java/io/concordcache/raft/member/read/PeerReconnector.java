@@ -52,7 +52,9 @@ public final class PeerReconnector {
     /** Pings each member once. Does not wait for responses. */
     public void checkConnections(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
-        for (Member other : others) { var unused = ping(other); }
+        for (Member other : others) {
+            var unused = ping(other);
+        }
     }
 
     /** Returns whether there is a connection to each member that responds. */
