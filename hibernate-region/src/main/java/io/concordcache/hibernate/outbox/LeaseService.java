@@ -5,9 +5,7 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.OutboxLeases;
 import io.concordcache.raft.store.StoreInstruments;
@@ -25,12 +23,9 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Starts the outbox lease of a session factory, runs its renewals and probes, and reports its loss. Thread-safe. */
 public final class LeaseService implements AutoCloseable {
-    private static final Logger LOG = Log.of(LeaseService.class);
-
     /** Longer than the default timeouts of connection pools, whose own message is more useful. */
     private static final long START_TIMEOUT_SECONDS = 45;
 
@@ -48,14 +43,7 @@ public final class LeaseService implements AutoCloseable {
     private final ScheduledThreadPoolExecutor monitors =
             new ScheduledThreadPoolExecutor(2, DaemonThreads.named("concord-hibernate-lease-monitor"));
 
-    private final RateLimitedLogger warnings = new RateLimitedLogger(LOG, 3, Duration.ofMinutes(1));
     private volatile CacheStore.@Nullable Subscription registration;
-
-    /** The cause in the last warning, until the lease is held again. */
-    private volatile @Nullable String reported;
-
-    /** The cause at the last check. A recovery passes through several steps, which deserve no warning unless they last. */
-    private volatile @Nullable String previous;
 
     private record Installation(LeaseDialect dialect, LeaseStatements statements, LeaseRenewer renewer) {}
 
@@ -87,7 +75,8 @@ public final class LeaseService implements AutoCloseable {
         repeat(monitors, probe::run, Duration.ZERO);
         BestEffort.await(CompletableFuture.runAsync(found.renewer::run, renewals));
         repeat(renewals, found.renewer::run, LeaseRenewer.INTERVAL);
-        repeat(monitors, () -> report(found.renewer), OutboxLease.DURATION);
+        LeaseLossReporter reporter = new LeaseLossReporter(System::nanoTime);
+        repeat(monitors, () -> reporter.update(lease.isHeld() ? null : found.renewer.obstacle()), OutboxLease.DURATION);
     }
 
     private Installation install(OutboxTable outbox, EntityPersister row) throws SQLException {
@@ -157,20 +146,6 @@ public final class LeaseService implements AutoCloseable {
         };
         var unused = executor.scheduleWithFixedDelay(
                 guarded, firstDelay.toMillis(), LeaseRenewer.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void report(LeaseRenewer renewer) {
-        String cause = renewer.obstacle();
-        if (renewer.lease().isHeld()) {
-            if (reported != null) {
-                LOG.info("The outbox lease is held again, and hits resume");
-            }
-            reported = null;
-        } else if ((reported == null || (cause.equals(previous) && !cause.equals(reported))) && warnings.tryAcquire()) {
-            reported = cause;
-            LOG.warn("The outbox lease has expired, so this instance reads from the database: {}", cause);
-        }
-        previous = cause;
     }
 
     /** Waits briefly until the connection is back in the pool. An interrupt could close an embedded database's file. */

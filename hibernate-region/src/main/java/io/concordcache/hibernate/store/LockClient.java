@@ -124,7 +124,11 @@ public final class LockClient {
                             + RegionSettings.PREFIX + "on-unavailable): " + e.getMessage(),
                     e);
         }
-        failures.warn("A transaction is committing without a lock in the second-level cache", e);
+        failures.warn(
+                lease.coversCommits()
+                        ? "A transaction commits through the outbox, whose lease prevents stale reads. Its request for a soft lock failed"
+                        : "A transaction is committing without a lock in the second-level cache",
+                e);
     }
 
     /** The result of a soft lock request. */
@@ -248,7 +252,7 @@ public final class LockClient {
 
     private void retry(Unlock unlock, List<Command.VersionFloor> floors, Throwable failure) {
         LOG.warn(
-                "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
+                "Releasing a soft lock failed, which does not affect the database transaction; retrying, and reading the locked entries from the database meanwhile: {}",
                 failure.getMessage());
         var unused =
                 release(new Command.SoftUnlock(unlock.id, List.of(), unlock.marks, floors), deadline(), unlock.roles);
