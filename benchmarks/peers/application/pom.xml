@@ -19,6 +19,10 @@
       <artifactId>concord-hibernate-region</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
     </dependency>

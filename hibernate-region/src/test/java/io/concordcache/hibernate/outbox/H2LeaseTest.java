@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The contract on H2, and the behaviour that is the same on all databases. */
 @Tag("slow")
 class H2LeaseTest extends LeaseContract {
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static List<Object> readInEachWay(Instance instance) {
         return Stream.<Function<Session, Object>>of(
                         session -> session.find(Product.class, 1L).code,
