@@ -6,10 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a lookup in a Hibernate region was a miss. Internal to Concord; applications and other nodes see the labels. */
 public enum MissReason {
-    ABSENT(
-            "Entries were never loaded, or were evicted or invalidated one by one. If this lasts after the warm-up without writes, raise the region's bounds or TTL."),
-    LOCKED("Rows were read while they were being written. Shorten the writing transactions, or do not cache the role."),
-    OUTDATED("Writes to their tables outdate the results. Cache only queries on tables that rarely change."),
+    /** No cause was observed, as for a first load or a row that does not exist. */
+    ABSENT,
+    EVICTED(
+            "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full."),
+    EXPIRED("Entries expired and were needed again. Raise the region's time-to-live, or remove it."),
+    LOCKED(Threshold.DOMINANT, "Most rows were read while they were being written. Do not cache them."),
+    OUTDATED(
+            Threshold.DOMINANT,
+            "Writes to their tables outdate most results. Cache only queries on tables that rarely change."),
     OTHER_MAPPING(
             "Instances with another mapping, database or namespace share the region, or its values cannot be decoded. Finish the deployment, or set hibernate.cache.region_prefix."),
     STORE_SLOW("The store did not answer in time. Check its load and the network, or raise read-timeout."),
@@ -25,6 +30,7 @@ public enum MissReason {
     CLEARED_AMBIGUOUS_ID(
             "Writes clear the role, because its keys have several spellings. Use an integer, a UUID or a case-sensitive collation."),
     CLEARED_SHARED_BY_TENANTS(
+            Threshold.DOMINANT,
             "Writes to a table that all tenants share clear the role. If that is frequent, do not cache it."),
     CLEARED_UNKNOWN_KEY(
             "Writes clear the role, because no plain columns lead to its key. Join by identifiers, without formulas or custom SQL."),
@@ -45,7 +51,10 @@ public enum MissReason {
     BYPASSED_KEY("The identifier has no reliable cache key. Use a Serializable one, spelled as in the database."),
     BYPASSED_SESSION(
             "Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for frequent reads."),
-    BYPASSED_FILTER("A filter applies to loads by key. Enable it only where it is needed."),
+    BYPASSED_FILTER("An enabled filter applies to these loads. Enable it only where it is needed."),
+    BYPASSED_AUTO_FILTER(
+            Threshold.ANY,
+            "Hibernate never asks the cache for this collection, because @TenantId or an auto-enabled filter applies to it. Remove its @Cache, and read the elements with a cacheable query."),
     BYPASSED_OWN_WRITE("Transactions read what they change. Move frequent reads out of the writing transactions."),
     BYPASSED_ISOLATION(
             "The transaction's isolation level forbids the hit. Use READ COMMITTED or shorter transactions."),
@@ -58,9 +67,36 @@ public enum MissReason {
     BYPASSED_EXCLUDED_TABLE(
             "The queries read a table that is excluded from the query cache. Do not mark them cacheable.");
 
-    private final String remedy;
+    /** The loss that justifies a remedy. */
+    private enum Threshold {
+        /** For a mapping that rules out every hit. */
+        ANY(1, 0),
+        SUBSTANTIAL(20, 10),
+        /** For the advice to stop caching, which also gives up the hits. */
+        DOMINANT(20, 80);
 
-    MissReason(String remedy) {
+        private final int misses;
+        private final int percentOfLookups;
+
+        Threshold(int misses, int percentOfLookups) {
+            this.misses = misses;
+            this.percentOfLookups = percentOfLookups;
+        }
+    }
+
+    private final Threshold threshold;
+    private final @Nullable String remedy;
+
+    MissReason() {
+        this(null);
+    }
+
+    MissReason(@Nullable String remedy) {
+        this(Threshold.SUBSTANTIAL, remedy);
+    }
+
+    MissReason(Threshold threshold, @Nullable String remedy) {
+        this.threshold = threshold;
         this.remedy = remedy;
     }
 
@@ -77,8 +113,15 @@ public enum MissReason {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns what happened and what to try. */
-    public String remedy() {
+    /** Returns what happened and what to change, or null if no change is known to help. */
+    public @Nullable String remedy() {
         return remedy;
+    }
+
+    /** Returns whether so many misses for this reason, among all lookups of a role, justify its remedy. */
+    boolean deservesRemedy(long misses, long lookups) {
+        return remedy != null
+                && misses >= threshold.misses
+                && 100.0 * misses >= (double) threshold.percentOfLookups * lookups;
     }
 }

@@ -1,9 +1,11 @@
 package io.concordcache.raft.store;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * How the lookups of one Hibernate entity, collection, natural id or query region were served. No count is negative.
@@ -31,16 +33,21 @@ public record RoleUse(
         return misses.values().stream().reduce(0L, RegionUse::sum);
     }
 
-    /** Returns advice on wrong hits if there are any, and otherwise on the most frequent reason for misses. The wording may change. */
+    /**
+     * Returns advice on wrong hits if there are any. Otherwise it addresses the most frequent reason for misses that has an observed cause and
+     * makes up a substantial share of the lookups, and is empty if there is none. The wording and the thresholds may change.
+     */
     public Optional<String> remedy() {
         if (wrongHits > 0) {
             return Optional.of(
                     "Entries differed from the database. Look for a writer that bypasses this cache, such as plain SQL; evict after it, or set hibernate.cache.concord.sql-changes.");
         }
-        // The later label wins a tie, so any other reason is preferred to "absent".
+        long lookups = RegionUse.sum(hits, totalMisses());
         return misses.entrySet().stream()
-                .reduce((most, next) -> next.getValue() >= most.getValue() ? next : most)
-                .map(most -> MissReason.ofLabel(most.getKey()))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .flatMap(each -> Stream.ofNullable(MissReason.ofLabel(each.getKey()))
+                        .filter(reason -> reason.deservesRemedy(each.getValue(), lookups)))
+                .findFirst()
                 .map(MissReason::remedy);
     }
 

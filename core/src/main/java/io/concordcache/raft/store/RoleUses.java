@@ -10,6 +10,14 @@ import java.util.function.Supplier;
 
 /** Sums the counts of the roles that this JVM's session factories cache in one store. Thread-safe. Internal to Concord. */
 public final class RoleUses {
+    /** Puts the greatest loss first: wrong hits, then misses that have a remedy, then other misses. Unused roles come last. */
+    public static final Comparator<RoleUse> BY_LOSS = Comparator.comparingLong(RoleUse::wrongHits)
+            .thenComparing(use -> use.remedy().isPresent())
+            .thenComparingLong(RoleUse::totalMisses)
+            .thenComparingLong(RoleUse::hits)
+            .reversed()
+            .thenComparing(RoleUse::role);
+
     private final List<Supplier<List<RoleUse>>> sources = new ArrayList<>();
 
     /** The final counts of closed sources, so that totals never decrease. */
