@@ -5,6 +5,7 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
@@ -149,18 +150,23 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
         return near == null
-                ? new UncachedReader(this, cacheId)
+                ? new UncachedReader(this, cacheId, components.readerContext.absenceSampler(cacheId))
                 : new NearCacheReader(cacheId, near, components.readerContext);
     }
 
-    private record UncachedReader(CacheStore store, long cacheId) implements EntryReader {
+    private record UncachedReader(CacheStore store, long cacheId, AbsenceSampler absences) implements EntryReader {
         @Override
         public @Nullable Entry get(Bytes key, ReadLevel level) {
             return store.get(cacheId, key, level);
         }
 
         @Override
-        public boolean isLocal(Bytes key) {
+    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+        return absences.causeOf(prefix, key);
+    }
+
+    @Override
+    public boolean isLocal(Bytes key) {
             return false;
         }
 

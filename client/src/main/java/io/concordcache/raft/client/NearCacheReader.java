@@ -1,6 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.link.MemberChannels;
@@ -46,6 +47,7 @@ final class NearCacheReader implements EntryReader {
     private final ClientCounters counters;
     private final NearReadCounter served;
     private final HitReporter.Recorder recorder;
+    private final AbsenceSampler absences;
     private @Nullable ChangeFeed feed;
     private volatile boolean subscribed;
     private volatile boolean ended;
@@ -65,7 +67,11 @@ final class NearCacheReader implements EntryReader {
             HitReporter reporter,
             NearCachePool pool,
             ClientCounters counters,
-            Duration operationTimeout) {}
+            Duration operationTimeout) {
+        AbsenceSampler absenceSampler(long cacheId) {
+            return new AbsenceSampler(key -> channels.call(servers.current(), new Request.AbsenceCause(cacheId, key), operationTimeout));
+        }
+    }
 
     NearCacheReader(long cacheId, NearBounds bounds, Context context) {
         this.joined = context.joined;
@@ -81,6 +87,7 @@ final class NearCacheReader implements EntryReader {
         this.cacheId = cacheId;
         this.copies = new BoundedStalenessCache(bounds, context.pool);
         this.recorder = context.reporter.open(cacheId);
+        this.absences = context.absenceSampler(cacheId);
     }
 
     @Override
@@ -229,6 +236,11 @@ final class NearCacheReader implements EntryReader {
                 leased == null || ended ? null : leased.view().get(key, System.nanoTime());
         Entry entry = copy == null ? null : copy.entry();
         return entry == null ? NO_REVISION : entry.version() ^ mask;
+    }
+
+    @Override
+    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+        return absences.causeOf(prefix, key);
     }
 
     @Override

@@ -154,6 +154,7 @@ public final class MemberChannels implements AutoCloseable {
                 || request instanceof Request.Fence
                 || request instanceof Request.CachesProbe
                 || request instanceof Request.AccessSample
+                || request instanceof Request.AbsenceCause
                 || request instanceof Request.Watch
                 || request instanceof Request.ReadChanges
                 || request instanceof Request.Lease

@@ -68,6 +68,7 @@ final class CacheData {
     private final Revisions revisions;
     private final Footprint total;
     private final CacheFootprint footprint;
+    private final EvictionHistory evictions;
     /** Replaced by a copy when most of its table is empty. */
     private volatile Map<Bytes, Entry> entries;
 
@@ -95,6 +96,7 @@ final class CacheData {
     CacheData(CacheInfo info, Owner owner, Revisions revisions, Footprint total) {
         this.total = total;
         this.footprint = new CacheFootprint(total, info.definition());
+        this.evictions = new EvictionHistory(info.definition());
         this.info = info;
         this.owner = owner;
         this.revisions = revisions;
@@ -123,6 +125,10 @@ final class CacheData {
 
     CacheFootprint footprint() {
         return footprint;
+    }
+
+    EvictionHistory evictions() {
+        return evictions;
     }
 
     Map<Bytes, Entry> entries() {
@@ -178,6 +184,7 @@ final class CacheData {
                 revise(key);
             } else if (before != null) {
                 recordEviction(key, beforeVersion, stamp);
+                evictions.onEviction(write);
             }
         }
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
@@ -278,6 +285,7 @@ final class CacheData {
     private void expire(Bytes key, Entry entry, long stamp, List<Change> changes) {
         set(key, entry, null);
         recordEviction(key, entry.version(), stamp);
+        evictions.onExpiry(key);
         changes.add(new Change(Change.Kind.EXPIRED, info.id(), key, entry, null, stamp));
     }
 
@@ -358,6 +366,7 @@ final class CacheData {
                 owner.scheduleExpiry(after.expiresAtMillis());
             }
             entries.put(key, after);
+            evictions.onWrite(key);
         }
         revisions.changed(key);
         if (bySlot != null) {
@@ -417,6 +426,7 @@ final class CacheData {
 
     private void remove(Bytes key, long stamp, List<Change> changes) {
         Entry before = unexpiredEntry(key, stamp, changes);
+        evictions.onWrite(key);
         if (before != null) {
             set(key, before, null);
             changes.add(new Change(Change.Kind.REMOVED, info.id(), key, before, null, stamp));

@@ -83,6 +83,18 @@ public final class CacheReader {
                 + (prefix.length() == 0 ? 0 : clears.getOrDefault(prefix.hashCode(), 0L));
     }
 
+    /** Returns {@code EVICTED} or {@code EXPIRED} if that is known to be why a Hibernate region lacks the key, and otherwise null. */
+    public Change.@Nullable Kind absenceCause(Bytes key) {
+        CacheData cache = data;
+        if (cache == null) {
+            return null;
+        }
+        Entry entry = cache.get(key);
+        return entry != null && entry.isExpiredAt(Stamp.millis(state.lastStamp()))
+                ? Change.Kind.EXPIRED
+                : cache.evictions().causeOf(key);
+    }
+
     void countClear(Bytes prefix) {
         if (clears.size() > MAX_PREFIXES) {
             clears.clear();

@@ -1,6 +1,7 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import java.util.List;
@@ -87,6 +88,16 @@ public interface EntryReader extends AutoCloseable {
      */
     default long clears(Bytes prefix) {
         return 0;
+    }
+
+    /**
+     * Returns {@code EVICTED} or {@code EXPIRED} if that is probably why a Hibernate region lacks the key, and otherwise null. Does not block.
+     * Only a hint for statistics: a client asks about a sample of the keys in the background, and returns the last answer.
+     *
+     * @param prefix that of the keys for which the same answer is likely; there must be few prefixes
+     */
+    default Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+        return null;
     }
 
     /** Returns the number of reads served from the near cache; 0 if there is no near cache. */

@@ -571,6 +571,14 @@ public sealed interface Request {
         }
     }
 
+    /** Asks why a Hibernate region lacks a key, for statistics. Releases up to 0.5.0 reject this. */
+    record AbsenceCause(long cacheId, Bytes key) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.READ, cacheId);
+        }
+    }
+
     /**
      * Requests a voter's {@link Response.Readiness} before a transfer of leadership. Releases up to 0.5.0 reject this.
      *

@@ -92,7 +92,8 @@ public final class RequestCodec {
         USAGE_REPORT,
         USAGE,
         RELEASES,
-        READINESS
+        READINESS,
+        ABSENCE_CAUSE
     }
 
     private RequestCodec() {}
@@ -199,6 +200,10 @@ public final class RequestCodec {
             UsageCodec.writeReport(out, report);
         } else if (request instanceof Request.Usage) {
             EnumCodec.write(out, RequestTag.USAGE);
+        } else if (request instanceof Request.AbsenceCause absence) {
+            EnumCodec.write(out, RequestTag.ABSENCE_CAUSE);
+            out.writeLong(absence.cacheId());
+            out.writeBytes(absence.key());
         } else if (request instanceof Request.Readiness readiness) {
             EnumCodec.write(out, RequestTag.READINESS);
             out.writeLong(readiness.index());
@@ -389,6 +394,7 @@ public final class RequestCodec {
             case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
             case USAGE_REPORT -> UsageCodec.readReport(in);
             case USAGE -> new Request.Usage();
+            case ABSENCE_CAUSE -> new Request.AbsenceCause(in.readLong(), in.readBytes());
             case READINESS -> new Request.Readiness(in.readLong());
             case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
             case ACTIVITY -> new Request.Activity();

@@ -376,6 +376,9 @@ public sealed interface Response {
         }
     }
 
+    /** Whether a key was evicted or has expired; null if neither is known. */
+    record AbsenceCause(Change.@Nullable Kind cause) implements Response {}
+
     /** Whether a voter could lead or follow a new term without delay. */
     record Readiness(boolean isReady) implements Response {}
 

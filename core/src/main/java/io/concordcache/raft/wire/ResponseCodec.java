@@ -86,7 +86,8 @@ public final class ResponseCodec {
         WATCHED,
         USAGE,
         RELEASES,
-        READINESS
+        READINESS,
+        ABSENCE_CAUSE
     }
 
     private ResponseCodec() {}
@@ -258,6 +259,9 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Usage usage) {
             EnumCodec.write(out, ResponseTag.USAGE);
             UsageCodec.writeUsage(out, usage.usage());
+        } else if (response instanceof Response.AbsenceCause absence) {
+            EnumCodec.write(out, ResponseTag.ABSENCE_CAUSE);
+            FieldCodec.writeOptional(out, absence.cause(), EnumCodec::write);
         } else if (response instanceof Response.Readiness readiness) {
             EnumCodec.write(out, ResponseTag.READINESS);
             out.writeByte(readiness.isReady() ? 1 : 0);
@@ -402,6 +406,7 @@ public final class ResponseCodec {
                     return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
                 });
             case USAGE -> new Response.Usage(UsageCodec.readUsage(in));
+            case ABSENCE_CAUSE -> new Response.AbsenceCause(FieldCodec.readOptional(in, from -> EnumCodec.read(from, Change.Kind.values(), "change")));
             case READINESS -> new Response.Readiness(in.readByte() != 0);
             case RELEASES -> readReleases(in);
             case ACTIVITY -> ActivityCodec.read(in);

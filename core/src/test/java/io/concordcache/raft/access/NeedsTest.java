@@ -179,6 +179,7 @@ class NeedsTest {
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
         all.put(new Request.Memory(), List.of("any"));
         all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
+        all.put(new Request.AbsenceCause(7, Bytes.EMPTY), List.of("READ 7"));
         all.put(new Request.Readiness(7), List.of("member"));
         all.put(new Request.Usage(), List.of("member"));
         all.put(

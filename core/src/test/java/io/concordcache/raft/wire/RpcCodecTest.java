@@ -95,6 +95,7 @@ class RpcCodecTest {
                 new Request.Activity(),
                 new Request.Usage(),
                 new Request.Readiness(7),
+new Request.AbsenceCause(7, Bytes.wrap(new byte[] {1})),
                 new Request.Releases(List.of("m")),
                 new Request.UsageReport(
                         Map.of(7L, new ReadCounts(1, 2)),
@@ -149,6 +150,8 @@ class RpcCodecTest {
                         6),
                 new Response.Watched(List.of(7L)),
                 new Response.Readiness(true),
+new Response.AbsenceCause(Change.Kind.EVICTED),
+new Response.AbsenceCause(null),
                 new Response.Releases(Map.of("m", "0.6.0")),
                 new Response.Usage(new MemberUsage(
                         Map.of("r", new ReadCounts(1, 2)),

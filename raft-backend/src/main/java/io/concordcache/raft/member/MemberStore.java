@@ -7,6 +7,7 @@ import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
@@ -452,7 +453,12 @@ public final class MemberStore implements InstrumentedStore {
         }
 
         @Override
-        public long clears(Bytes prefix) {
+    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+        return now().absenceCause(prefix, key);
+    }
+
+    @Override
+    public long clears(Bytes prefix) {
             return now().clears(prefix);
         }
 

@@ -3,6 +3,7 @@ package io.concordcache.raft.member.read;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;
@@ -94,6 +95,12 @@ public final class MemberReader implements EntryReader {
     public long revision(Bytes key) {
         Source now = source(replica.stateMachine().state());
         return now == null ? NO_REVISION : now.base + now.reader.revision(key);
+    }
+
+    @Override
+    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+        Source now = source(replica.stateMachine().state());
+ return now == null ? null : now.reader.absenceCause(key);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
+import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
@@ -7,7 +8,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import org.jspecify.annotations.Nullable;
 
-/** Counts clients' reports, and answers the probe in a {@link Request.ReportingProbe}. */
+/** Counts clients' reports, explains their misses, and answers the probe in a {@link Request.ReportingProbe}. */
 public final class RegionReportHandler implements MemberService.RequestHandler {
     private final Replica replica;
     private final MemberMeters meters;
@@ -26,9 +27,19 @@ public final class RegionReportHandler implements MemberService.RequestHandler {
             return new Response.Done();
         }
         if (!(request instanceof Request.ReportingProbe probe)) {
-            return null;
+            return tryHandleInline(request);
         }
         meters.reported(probe.regions(), replica.state());
         return probes.handle(new Request.Probe(null), caller);
+    }
+
+    /** The answer must precede the load that follows the client's miss. */
+    @Override
+    public @Nullable Response tryHandleInline(Request request) {
+        if (!(request instanceof Request.AbsenceCause absence)) {
+            return null;
+        }
+        CacheReader cache = replica.state().reader(absence.cacheId());
+        return new Response.AbsenceCause(cache == null ? null : cache.absenceCause(absence.key()));
     }
 }

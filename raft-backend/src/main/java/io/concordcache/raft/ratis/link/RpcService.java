@@ -142,7 +142,8 @@ public final class RpcService {
             boolean isRead = request instanceof Request.Read
                     || request instanceof Request.ReadUnderLease
                     || request instanceof Request.ConditionalRead
-                    || request instanceof Request.CachesProbe;
+                    || request instanceof Request.AbsenceCause
+|| request instanceof Request.CachesProbe;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {

@@ -1,0 +1,62 @@
+package io.concordcache.raft.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that a Hibernate region lacks only because of its bounds or its TTL, to explain misses. Not part of the replicated state.
+ * Single writer; {@link #causeOf} may run concurrently with it.
+ */
+final class EvictionHistory {
+    private static final int CAPACITY = 1 << 16;
+    private static final int EVICTED = 1;
+    private static final int EXPIRED = 2;
+
+    private final boolean isEnabled;
+
+    /** Null until the first eviction or expiry. */
+    private volatile @Nullable KeyMarks keys;
+
+    EvictionHistory(CacheDefinition cache) {
+        isEnabled = cache.name().startsWith(CacheDefinition.nameOfRegion(""));
+    }
+
+    /** The eviction policy names the version of its victim. Hibernate discards a doubtful entry whatever its version. */
+    void onEviction(Command.Write write) {
+        if (write.then() instanceof Mutation.Evict && write.when() instanceof Condition.VersionIs) {
+            record(write.key(), EVICTED);
+        }
+    }
+
+    void onExpiry(Bytes key) {
+        record(key, EXPIRED);
+    }
+
+    private void record(Bytes key, int mark) {
+        if (isEnabled) {
+            KeyMarks known = keys;
+            if (known == null) {
+                known = new KeyMarks(CAPACITY);
+                keys = known;
+            }
+            known.put(key, mark);
+        }
+    }
+
+    /** Follows a put, or an invalidation that would have removed the entry anyway. */
+    void onWrite(Bytes key) {
+        KeyMarks known = keys;
+        if (known != null) {
+            var unused = known.remove(key);
+        }
+    }
+
+    /** Returns {@code EVICTED}, {@code EXPIRED} or null. */
+    Change.@Nullable Kind causeOf(Bytes key) {
+        KeyMarks known = keys;
+        return switch (known == null ? KeyMarks.NONE : known.get(key)) {
+            case EVICTED -> Change.Kind.EVICTED;
+            case EXPIRED -> Change.Kind.EXPIRED;
+            default -> null;
+        };
+    }
+}
