@@ -1,6 +1,7 @@
 package io.concordcache.examples;
 
 import io.concordcache.hibernate.CacheReport;
+import jakarta.persistence.EntityManagerFactory;
 import java.io.PrintStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -35,6 +36,8 @@ public final class Verify {
             out.println("  A " + read(a));
             out.println("  B " + read(b));
 
+            checkAsATestWould(b);
+
             out.println("\nA script renames the country to Netherlands by plain SQL, which the cache cannot see.");
             script.executeUpdate("update Country set name = 'Netherlands'");
             out.println("  A " + read(a));
@@ -47,6 +50,11 @@ public final class Verify {
             out.println("\nThe report of B:");
             out.print(CacheReport.of(b).toString().indent(2));
         }
+    }
+
+    /** Throws unless hits were compared, and none was wrong. */
+    private static void checkAsATestWould(EntityManagerFactory entityManagerFactory) {
+        CacheReport.of(entityManagerFactory).requireVerified();
     }
 
     private static SessionFactory open(String verifiedShare) {

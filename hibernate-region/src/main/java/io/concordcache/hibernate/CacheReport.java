@@ -1,15 +1,19 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
 import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
 /**
@@ -19,14 +23,23 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 public final class CacheReport {
     private final List<RoleUse> roles;
     private final Map<RoleClears.Key, Long> clears;
+    private final Map<List<String>, Map<String, Long>> unverified = new HashMap<>();
+    private final Set<String> neverAsked;
+    private final boolean isTrial;
 
-    private CacheReport(SessionFactoryCache cache) {
-        roles = cache.roleUses().stream()
-                .sorted(Comparator.comparingLong(RoleUse::wrongHits)
-                        .thenComparingLong(RoleUse::totalMisses)
-                        .reversed()
-                        .thenComparing(RoleUse::role))
-                .toList();
+    CacheReport(SessionFactoryCache cache) {
+        isTrial = cache.settings().verify().isTrial();
+        List<RoleUse> uses = new ArrayList<>();
+        for (BaseRegion region : cache.regions()) {
+            for (RoleUse use : region.roleUses()) {
+                uses.add(use);
+                if (isTrial) {
+                    unverified.put(keyOf(use), region.counters().of(use.role()).unverifiedHits(use));
+                }
+            }
+        }
+        roles = uses.stream().sorted(RoleUses.BY_LOSS).toList();
+        neverAsked = cache.neverAskedRoles();
         clears = RoleClears.of(cache.store().store()).counts();
     }
 
@@ -48,7 +61,7 @@ public final class CacheReport {
         return new CacheReport(regions.cacheOf(sessions));
     }
 
-    /** Returns all roles and query regions, those with the most wrong hits first, then those with the most misses. */
+    /** Returns all roles and query regions in the order of their loss: by wrong hits, then those with a remedy, then by misses. */
     public List<RoleUse> roles() {
         return roles;
     }
@@ -79,28 +92,47 @@ public final class CacheReport {
         return Collections.unmodifiableMap(byCause);
     }
 
-    /** Returns a few lines for each role. The format may change. */
+    /**
+     * Returns the hits of a role that a trial could not compare with the database, by reason. {@code docs/verify.md} lists the reasons, and
+     * later releases may add others. Is empty unless {@code verify} is 100%.
+     */
+    public Map<String, Long> unverifiedHits(RoleUse role) {
+        return unverified.getOrDefault(keyOf(role), Map.of());
+    }
+
+    /**
+     * Fails a test suite that has shown nothing about the cache, or has met a wrong hit.
+     *
+     * @throws IllegalStateException with this report, if no hit was compared with the database, or any was wrong
+     */
+    public void requireVerified() {
+        if (wrongHits() > 0) {
+            throw new IllegalStateException("Cache hits differed from the database (see docs/verify.md)\n" + this);
+        }
+        if (verifiedHits() == 0) {
+            String remedy = isTrial
+                    ? "Commit the test's data, and then read it twice, in transactions that do not write"
+                    : "Set " + RegionSettings.PREFIX + "verify=100%";
+            throw new IllegalStateException(
+                    "No cache hit was compared with the database. " + remedy + " (see docs/verify.md)\n" + this);
+        }
+    }
+
+    boolean isTrial() {
+        return isTrial;
+    }
+
+    boolean isNeverAsked(RoleUse role) {
+        return neverAsked.contains(role.role());
+    }
+
+    private static List<String> keyOf(RoleUse role) {
+        return List.of(role.cacheName(), role.role());
+    }
+
+    /** Returns a few lines for each role that was used, and one for the others. The format may change. */
     @Override
     public String toString() {
-        return roles.isEmpty()
-                ? "Nothing is cached"
-                : roles.stream().map(this::describe).collect(Collectors.joining("\n"));
-    }
-
-    private String describe(RoleUse role) {
-        return role.role() + ": hits " + role.hits() + ", misses " + role.totalMisses() + ", verified "
-                + role.verifiedHits() + ", wrong " + role.wrongHits()
-                + line("misses", role.misses())
-                + line("clears", clears(role))
-                + role.remedy().map(remedy -> "\n  remedy: " + remedy).orElse("");
-    }
-
-    private static String line(String title, Map<String, Long> counts) {
-        return counts.isEmpty()
-                ? ""
-                : counts.entrySet().stream()
-                        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                        .map(each -> each.getKey() + " " + each.getValue())
-                        .collect(Collectors.joining(", ", "\n  " + title + ": ", ""));
+        return ReportText.of(this);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.access.CollectionAccess;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.change.ChangeMetrics;
@@ -21,6 +22,7 @@ import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.mapping.AutoFilters;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.mapping.Role;
@@ -48,7 +50,6 @@ import io.concordcache.hibernate.verify.HitVerifier;
 import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.store.RoleUse;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,7 @@ final class SessionFactoryCache implements RegionContext {
     private volatile @Nullable ConnectionObserver connections;
     private volatile @Nullable ChangePoller changePoller;
     private volatile @Nullable LeaseService lease;
+    private volatile Set<String> neverAskedRoles = Set.of();
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
 
@@ -183,7 +185,9 @@ final class SessionFactoryCache implements RegionContext {
             }
             PrimaryFallback.afterLoad(event, type, load);
         });
-        CollectionListenerAdapter.install(sessionFactory(), StaleEntryEvictor::evictCollection);
+        AutoFilters filters = new AutoFilters(sessionFactory());
+        neverAskedRoles = filters.collections();
+        CollectionListenerAdapter.install(sessionFactory(), event -> CollectionAccess.countIfFiltered(event, filters), StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         MultiLoadDecorator.install(
                 sessionFactory(),
@@ -315,9 +319,13 @@ final class SessionFactoryCache implements RegionContext {
         return known;
     }
 
-    List<RoleUse> roleUses() {
+    Set<String> neverAskedRoles() {
+ return neverAskedRoles;
+}
+
+    List<BaseRegion> regions() {
         synchronized (regions) {
-            return regions.stream().flatMap(each -> each.roleUses().stream()).toList();
+            return List.copyOf(regions);
         }
     }
 
@@ -416,6 +424,7 @@ final class SessionFactoryCache implements RegionContext {
 
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
+        logTrial();
         LeaseService service = lease;
         if (service != null) {
             service.close();
@@ -434,5 +443,13 @@ final class SessionFactoryCache implements RegionContext {
                 .thenAccept(StoreConnection::close)
                 .exceptionally(failure -> null)
                 .join();
+    }
+
+    private void logTrial() {
+        synchronized (regions) {
+            if (isReady && settings.verify().isTrial()) {
+                LOG.info("{}", ReportText.trialSummary(new CacheReport(this)));
+            }
+        }
     }
 }

@@ -7,6 +7,7 @@ import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
@@ -15,22 +16,29 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.OneToMany;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.TenantId;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +77,30 @@ class CacheReportTest {
         long id;
 
         int amount;
+    }
+
+    @Entity(name = "Cart")
+    static class Cart {
+        @Id
+        long id;
+
+        @OneToMany
+        @Cache(usage = READ_WRITE)
+        List<Line> lines = new ArrayList<>();
+
+        @ElementCollection
+        @Cache(usage = READ_WRITE)
+        List<String> notes = new ArrayList<>();
+    }
+
+    @Entity(name = "Line")
+    @Cache(usage = READ_WRITE)
+    static class Line {
+        @Id
+        long id;
+
+        @TenantId
+        String tenant;
     }
 
     private static LocalCluster cluster;
@@ -174,6 +206,8 @@ class CacheReportTest {
                 : member(1);
         SessionFactory other = open(Map.of("store", elsewhere));
 
+        assertMiss(other, Invoice.class, () -> app.getCache().evict(Invoice.class), "cleared");
+        assertMiss(app, Invoice.class, () -> charge(app), "cleared-subquery");
         assertMiss(app, Invoice.class, () -> charge(other), "cleared-subquery");
         assertMiss(app, Price.class, () -> raisePrices(other), "cleared");
         assertMiss(app, Price.class, () -> raisePrices(app), "cleared-bulk-statement");
@@ -189,7 +223,7 @@ class CacheReportTest {
     @BasicRoles
     void namesAHiddenWriterAndAMappingThatClears(StoreRole node) {
         SessionFactory app = open(node, Map.of("verify", "100%"));
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 20; i++) {
             assertMiss(app, Invoice.class, () -> charge(app), "cleared-subquery");
         }
         warm(app, Price.class);
@@ -201,7 +235,7 @@ class CacheReportTest {
         find(app, Price.class);
 
         eventually(() -> assertThat(CacheReport.of(app).toString())
-                .containsSubsequence("Price:", "wrong 1", "plain SQL", "Invoice:", "clears: subquery", "in a column"));
+                .containsSubsequence("Price:", "wrong 1", "plain SQL", "Invoice:", "clears: subquery", MissReason.CLEARED_SUBQUERY.remedy()));
     }
 
     @Test
@@ -237,5 +271,70 @@ class CacheReportTest {
             assertThat(RoleUses.of(store).now()).isNotEmpty().isEqualTo(totals);
             assertThatIllegalStateException().isThrownBy(() -> CacheReport.of(app));
         }
+    }
+
+    private static void read(SessionFactory factory, long id) {
+        factory.inTransaction(session -> session.find(Price.class, id));
+    }
+
+    @ParameterizedTest
+    @BasicRoles
+    void evictionsExplainOnlyTheMissesOfEvictedEntries(StoreRole node) {
+        SessionFactory app = open(node, Map.of("max-entries", "20"));
+        app.inTransaction(session -> session.createNativeMutationQuery(
+                        "insert into Price (id, amount) select x, 0 from system_range(1, 100)")
+                .executeUpdate());
+        BaseRegion region = access(app, Price.class).region();
+        for (long id = 1; id <= 100; id++) {
+            read(app, id); // a first load
+            read(app, -1); // no such row
+            app.getCache().evict(Price.class, 0L);
+            find(app, Price.class);
+        }
+        eventually(() -> assertThat(region.getElementCountInMemory()).isLessThanOrEqualTo(20));
+        assertThat(use(app, Price.class).totalMisses()).isEqualTo(300);
+        assertThat(use(app, Price.class).misses()).doesNotContainKey("evicted");
+        assertThat(use(app, Price.class).remedy()).isEmpty();
+
+        await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            LongStream.rangeClosed(1, 100).forEach(id -> read(app, id));
+            assertThat(use(app, Price.class).remedy()).contains(MissReason.EVICTED.remedy());
+        });
+    }
+
+    @Test
+    void unusedRolesShareALine() {
+        SessionFactory app = open(Map.of());
+        warm(app, Price.class);
+
+        assertThat(CacheReport.of(app).toString().lines().filter(line -> !line.startsWith(" ")))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith(Price.class.getName() + ": hits 1,"),
+                        line -> assertThat(line)
+                                .isEqualTo("Not looked up so far: %s, %s", Charge.class.getName(), Invoice.class.getName()));
+        assertThat(CacheReport.of(app).roles()).hasSize(3);
+    }
+
+    @Test
+    @Tag("each-version")
+    void aCollectionThatHibernateNeverAsksForSaysSo() {
+        SessionFactory app = database.open(Map.of("hibernate.cache.region.factory_class", "concord"), Cart.class, Line.class);
+        factories.push(app);
+        String lines = Cart.class.getName() + ".lines";
+        assertThat(CacheReport.of(app).toString().lines())
+                .contains("Hibernate never asks for these, because of @TenantId or an auto-enabled filter: " + lines);
+
+        try (Session session = app.withOptions().tenantIdentifier((Object) "a").openSession()) {
+            session.beginTransaction();
+            session.createNativeMutationQuery("insert into Cart (id) values (1)").executeUpdate();
+            session.getTransaction().commit();
+            Cart cart = session.find(Cart.class, 1L);
+            assertThat(cart.lines).isEmpty();
+            assertThat(cart.notes).isEmpty();
+        }
+
+        CacheReport report = CacheReport.of(app);
+        assertThat(report.role(lines).orElseThrow().misses()).isEqualTo(Map.of("bypassed-auto-filter", 1L));
+        assertThat(report.toString()).startsWith(lines).containsOnlyOnce("remedy: Hibernate never asks");
     }
 }

@@ -381,19 +381,74 @@ class VerifyTest {
             assertThat(name(session)).isEqualTo("tea");
         });
         assertThat(count(RoleUse::wrongHits)).isZero();
+        assertThat(CacheReport.of(factory).toString()).contains("unverified hits: snapshot 1");
     }
 
     @Test
-    void whatCannotBeComparedStillComesFromTheDatabase() {
+    void aTestFailsIfItsHitWouldIgnoreItsOwnChangeByJdbc() {
+        for (Function<Session, ?> read :
+                List.<Function<Session, ?>>of(VerifyTest::name, query("select name from Item"))) {
+            open(local, Map.of(PREFIX + "on-wrong-hit", "throw"));
+            warm(read);
+            assertThat(read(afterJdbc("update VersionedItem set name = 'own'", read))).contains("tea");
+            assertThatThrownBy(() -> read(afterJdbc("update Item set name = 'own'", read)))
+                    .isInstanceOf(CacheException.class)
+                    .hasMessageContaining("in a transaction that has used JDBC");
+            assertThat(read(read)).as("after the rollback").contains("tea");
+        }
+    }
+
+    @Test
+    void aTestThatUsesJdbcMayEvictOrWriteThroughHibernate() {
         open(local, Map.of(PREFIX + "on-wrong-hit", "throw"));
-        factory.inTransaction(session -> {
+        assertThat(read(afterJdbc("update Item set name = 'own' where id = 1", session -> {
+                    factory.getCache().evict(Item.class, 1L);
+                    session.find(Item.class, 2L).name = "oil";
+                    session.flush();
+                    session.clear();
+                    return name(session) + " " + session.find(Item.class, 2L).name;
+                })))
+                .isEqualTo("own oil");
+    }
+
+    private static Function<Session, ?> afterJdbc(String sql, Function<Session, ?> read) {
+        return session -> {
             session.doWork(connection -> {
                 try (Statement statement = connection.createStatement()) {
-                    statement.execute("update Item set name = 'own'");
+                    statement.execute(sql);
                 }
             });
-            assertThat(name(session)).isEqualTo("own");
+            return read.apply(session);
+        };
+    }
+
+    @Test
+    void aSuitePassesOnlyWithVerifiedHitsAndNoWrongOne() {
+        open(local, Map.of(PREFIX + "verify", "off"));
+        warm(VerifyTest::name);
+        assertThatThrownBy(CacheReport.of(factory)::requireVerified).hasMessageContaining("verify=100%");
+
+        open(local, Map.of());
+        assertThatThrownBy(CacheReport.of(factory)::requireVerified).hasMessageContaining("0 of 0 hits");
+        factory.inTransaction(session -> {
+            session.persist(new VersionedItem(2, "oil"));
+            session.flush();
+            name(session);
         });
+        assertThatThrownBy(CacheReport.of(factory)::requireVerified)
+                .hasMessageContainingAll("0 of 1 hits", "own-write 1", "never verified: " + Item.class.getName());
+
+        warm(VerifyTest::name);
+        CacheReport.of(factory).requireVerified();
+
+        assertFoundOnce(VerifyTest::name, "update Item set name = 'mate'", "mate");
+        assertThatThrownBy(CacheReport.of(factory)::requireVerified).hasMessageContaining("and 1 differed");
+    }
+
+    @Test
+    void whatCannotBeComparedComesFromTheDatabaseAndIsNamed() {
+        open(local, Map.of());
+        assertThat(read(afterJdbc("update Item set name = 'own'", VerifyTest::name))).isEqualTo("own");
         factory.inTransaction(session -> {
             session.setProperty("jakarta.persistence.cache.storeMode", CacheStoreMode.BYPASS);
             assertThat(name(session)).isEqualTo("own");
@@ -406,6 +461,15 @@ class VerifyTest {
             String before = read(read);
             sql("update Item set name = name || '!'");
             assertThat(read(read)).isNotEqualTo(before);
+        }
+
+        CacheReport report = CacheReport.of(factory);
+        assertThat(report.wrongHits()).isZero();
+        assertThat(report.unverifiedHits(report.role(Item.class.getName()).orElseThrow()))
+                .isEqualTo(Map.of("own-write", 1L, "cache-mode", 1L));
+        try (LogLines log = new LogLines(SessionFactoryCache.class.getName())) {
+            factory.close();
+            assertThat(String.join("\n", log.all())).contains("Trial: 0 of", "varying-result 6", "inconclusive 3");
         }
     }
 

@@ -54,6 +54,7 @@ class CacheReportEndpoint {
         fields.put("clears", report.clears(role));
         fields.put("verifiedHits", role.verifiedHits());
         fields.put("wrongHits", role.wrongHits());
+        fields.put("unverifiedHits", report.unverifiedHits(role));
         role.remedy().ifPresent(remedy -> fields.put("remedy", remedy));
         return fields;
     }

@@ -1,12 +1,14 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.AutoFilters;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.CollectionOwners;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.Set;
@@ -16,10 +18,12 @@ import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.entry.CollectionCacheEntry;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.InitializeCollectionEvent;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -52,6 +56,24 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
     @Override
     public Object getCacheKeyId(Object cacheKey) {
         return ((RegionKey) cacheKey).id();
+    }
+
+    /** Counts a miss if a filter keeps Hibernate from asking the cache for the collection that it is about to initialize. */
+    public static void countIfFiltered(InitializeCollectionEvent event, AutoFilters filters) {
+        SharedSessionContractImplementor session = event.getSession();
+        if (!session.getLoadQueryInfluencers().hasEnabledFilters()
+                || !session.getCacheMode().isGetEnabled()
+                || event.getCollection().wasInitialized()) {
+            return;
+        }
+        CollectionEntry entry = session.getPersistenceContextInternal().getCollectionEntry(event.getCollection());
+        CollectionPersister collection = entry == null ? null : entry.getLoadedPersister();
+        if (collection != null && collection.getCacheAccessStrategy() instanceof CollectionAccess access) {
+            MissReason bypass = filters.bypassReason(collection, session);
+            if (bypass != null) {
+                access.counters().miss(bypass);
+            }
+        }
     }
 
     /** Returns true once for a collection that was empty after subselect fetching, and so was not cached. */

@@ -16,9 +16,11 @@ import org.hibernate.event.spi.InitializeCollectionEventListener;
 /** Wraps the listeners that initialize collections. Extends the standard one, so that an application that replaces it later still finds it. */
 public final class CollectionListenerAdapter extends DefaultInitializeCollectionEventListener {
     private final List<InitializeCollectionEventListener> wrapped = new ArrayList<>();
+    private final Consumer<InitializeCollectionEvent> before;
     private final Consumer<InitializeCollectionEvent> onMissingRow;
 
-    private CollectionListenerAdapter(Consumer<InitializeCollectionEvent> onMissingRow) {
+    private CollectionListenerAdapter(Consumer<InitializeCollectionEvent> before, Consumer<InitializeCollectionEvent> onMissingRow) {
+ this.before = before;
         this.onMissingRow = onMissingRow;
     }
 
@@ -27,11 +29,11 @@ public final class CollectionListenerAdapter extends DefaultInitializeCollection
      *
      * @param onMissingRow is told of a collection that fails because it refers to a row that does not exist
      */
-    public static void install(SessionFactoryImplementor factory, Consumer<InitializeCollectionEvent> onMissingRow) {
+    public static void install(SessionFactoryImplementor factory, Consumer<InitializeCollectionEvent> before, Consumer<InitializeCollectionEvent> onMissingRow) {
         EventListenerGroup<InitializeCollectionEventListener> group = factory.getServiceRegistry()
                 .requireService(EventListenerRegistry.class)
                 .getEventListenerGroup(EventType.INIT_COLLECTION);
-        CollectionListenerAdapter adapter = new CollectionListenerAdapter(onMissingRow);
+        CollectionListenerAdapter adapter = new CollectionListenerAdapter(before, onMissingRow);
         group.fireEventOnEachListener(adapter.wrapped, (each, all) -> all.add(each));
         group.clearListeners();
         group.appendListener(adapter);
@@ -39,6 +41,7 @@ public final class CollectionListenerAdapter extends DefaultInitializeCollection
 
     @Override
     public void onInitializeCollection(InitializeCollectionEvent event) {
+        before.accept(event);
         try {
             wrapped.forEach(each -> each.onInitializeCollection(event));
         } catch (UnresolvableObjectException | EntityNotFoundException e) {

@@ -35,4 +35,9 @@ public record VerifySettings(double share, Reaction onWrongHit) {
     public boolean isTrial() {
         return share >= 1;
     }
+
+    /** Returns whether this is a trial in which a difference fails the read. */
+    public boolean isTestSuite() {
+        return isTrial() && onWrongHit == Reaction.THROW;
+    }
 }

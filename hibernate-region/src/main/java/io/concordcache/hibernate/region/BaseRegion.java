@@ -63,7 +63,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     private final String name;
     private final RegionSettings.Kind kind;
     private final String cacheName;
-    private final RegionCounters counters = new RegionCounters();
+    private final RegionCounters counters = new RegionCounters(this::readerIfOpen);
 
     private final StoreCacheHandle<OpenCache> handle = new StoreCacheHandle<>();
 
@@ -136,7 +136,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         SentLoadTracker sent = copies == null || isReplica
                 ? null
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
-        counters.register(store, cacheName, this::roleUses, this::storeClears);
+        counters.register(store, cacheName, this::roleUses);
         store().clearer().readLevel(existing.id());
         return new OpenCache(
                 existing.id(),
@@ -273,9 +273,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         counters.onClear(prefix, cause.missReason());
     }
 
-    private long storeClears(Bytes prefix) {
+    private @Nullable RegionReader readerIfOpen() {
         OpenCache from = handle.current();
-        return from == null ? 0 : from.reader.clears(prefix);
+        return from == null ? null : from.reader;
     }
 
     /** Returns the counts of the region's roles. Timestamps have none, because their lookups are part of a query's. */

@@ -1,67 +1,80 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.KeyMarks;
 import io.concordcache.raft.store.MissReason;
-import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Estimates why a key of one role is absent. It keeps one bit for each hash, so keys may be confused. Not thread-safe. */
+/** Estimates why a key of one role is absent, from what this node has seen. Not thread-safe. */
 final class KeyHistory {
-    private static final int KEY_BITS = 16;
-    private static final int MISS_BITS = 12;
+    private static final int MAX_CACHED = 1 << 14;
+    private static final int MAX_MISSED = 1 << 10;
 
-    private final BitSet cached = new BitSet();
-    private final BitSet cleared = new BitSet();
+    /** The generation in which each key was last known to be cached. */
+    private final KeyMarks cached = new KeyMarks(MAX_CACHED);
 
     /** The keys that were counted as absent, and whose load has no outcome yet. */
-    private final BitSet missed = new BitSet();
+    private final KeyMarks missed = new KeyMarks(MAX_MISSED);
 
-    private MissReason lastClear = MissReason.CLEARED;
+    /** The cause of the clear that has ended each generation. */
+    private final MissReason[] endings = new MissReason[KeyMarks.MAX_MARK + 1];
+
+    private final Set<MissReason> ownClears = EnumSet.noneOf(MissReason.class);
+    private int generation = 1;
+    private boolean isGenerationEmpty = true;
     private long storeClears;
 
     void onCached(Bytes key) {
-        int index = index(key, KEY_BITS);
-        cached.set(index);
-        cleared.clear(index);
+        cached.put(key, generation);
+        isGenerationEmpty = false;
     }
 
     void onClear(MissReason reason) {
-        cleared.or(cached);
-        cached.clear();
-        lastClear = reason;
+        ownClears.add(reason);
+        endGeneration(reason);
     }
 
-    /** Notices clears by others. If nothing was cached since the last known clear, that one remains the cause. */
-    void onStoreClears(long count, MissReason presumed) {
-        if (count > storeClears && !cached.isEmpty()) {
-            onClear(presumed);
+    /**
+     * Notices clears by others. If nothing was cached since the last known clear, that one remains the cause.
+     *
+     * @param likely what the mapping suggests, which counts only once this node has cleared for that reason itself
+     */
+    void onStoreClears(long count, MissReason likely) {
+        if (count > storeClears && !isGenerationEmpty) {
+            endGeneration(ownClears.contains(likely) ? likely : MissReason.CLEARED);
         }
         storeClears = count;
     }
 
-    /** Returns the reason for a miss. A clear explains only the first miss of each key that it has removed. */
+    /** A concurrent reader may have noticed this node's clear in the store, before its cause is recorded. */
+    private void endGeneration(MissReason reason) {
+        if (isGenerationEmpty) {
+            endings[generation == 1 ? KeyMarks.MAX_MARK : generation - 1] = reason;
+        } else {
+            endings[generation] = reason;
+            generation = generation % KeyMarks.MAX_MARK + 1;
+            isGenerationEmpty = true;
+        }
+    }
+
+    /** Returns the reason for a miss, or null if only the store can know it. A removal explains only the first miss that follows. */
+    @Nullable
     MissReason onAbsent(Bytes key) {
-        boolean wasCleared = take(cleared, index(key, KEY_BITS));
-        missed.set(index(key, MISS_BITS), !wasCleared);
-        return wasCleared ? lastClear : MissReason.ABSENT;
+        int cachedIn = cached.remove(key);
+        if (cachedIn == KeyMarks.NONE) {
+            return cached.hasForgotten() ? null : MissReason.ABSENT;
+        }
+        return cachedIn == generation ? null : endings[cachedIn];
+    }
+
+    void onCountedAsAbsent(Bytes key) {
+        missed.put(key, 1);
     }
 
     /** Returns whether the load follows a miss that was counted as absent. */
     boolean onLoadOutcome(Bytes key) {
-        return !missed.isEmpty() && take(missed, index(key, MISS_BITS));
-    }
-
-    private static boolean take(BitSet bits, int index) {
-        boolean wasSet = bits.get(index);
-        bits.clear(index);
-        return wasSet;
-    }
-
-    /** {@link Bytes#hashCode} is not used, so that the spread of consecutive identifiers does not depend on it. */
-    private static int index(Bytes key, int bits) {
-        long hash = 0;
-        for (byte each : key.unwrap()) {
-            hash = (hash + each) * 0x9E3779B97F4A7C15L;
-        }
-        return (int) (hash >>> (Long.SIZE - bits));
+        return missed.remove(key) != KeyMarks.NONE;
     }
 }

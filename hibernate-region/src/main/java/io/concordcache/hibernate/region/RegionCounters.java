@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Counts how a region's lookups were served and how long its callers waited for the store. Thread-safe. */
@@ -23,12 +22,17 @@ public final class RegionCounters implements AutoCloseable {
     private final LongAdder waits = new LongAdder();
     private final LongAdder waitedNanos = new LongAdder();
 
-    private volatile ToLongFunction<Bytes> storeClears = prefix -> 0;
+    private final Supplier<@Nullable RegionReader> reader;
     private CacheStore.@Nullable Subscription registration;
+
+    /** @param reader returns null until the region is open */
+    RegionCounters(Supplier<@Nullable RegionReader> reader) {
+        this.reader = reader;
+    }
 
     /** Returns the counters of a role, which the caller should keep. */
     public RoleCounters of(String role) {
-        return roles.computeIfAbsent(role, first -> new RoleCounters(role, prefix -> storeClears.applyAsLong(prefix)));
+        return roles.computeIfAbsent(role, first -> new RoleCounters(role, reader));
     }
 
     void onCached(Bytes key) {
@@ -85,8 +89,7 @@ public final class RegionCounters implements AutoCloseable {
 
     /** Publishes the counts in the store's metrics, unless they are already published. */
     public synchronized void register(
-            CacheStore store, String cacheName, Supplier<List<RoleUse>> uses, ToLongFunction<Bytes> clears) {
-        storeClears = clears;
+            CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
         if (registration == null) {
             CacheStore.Subscription ofRegion = store.countUse(
                     cacheName,

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.codec.ValueCopier;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.near.DecodedValue;
@@ -116,6 +117,15 @@ public final class RegionReader {
     /** See {@link EntryReader#clears}. */
     long clears(Bytes prefix) {
         return Objects.requireNonNullElse(store.read(region, () -> reader.clears(prefix)), 0L);
+    }
+
+    /** See {@link EntryReader#absenceCause}. */
+    MissReason absenceCause(Bytes prefix, Bytes key) {
+        Change.Kind cause = store.read(region, () -> reader.absenceCause(prefix, key));
+        if (cause == null) {
+            return MissReason.ABSENT;
+        }
+        return cause == Change.Kind.EXPIRED ? MissReason.EXPIRED : MissReason.EVICTED;
     }
 
     /** See {@link EntryReader#prefetch}. */

@@ -3,33 +3,39 @@ package io.concordcache.hibernate.region;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RoleUse;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Counts how the lookups of one role or query region were served. Thread-safe; counting a hit takes no lock. */
 public final class RoleCounters {
     private final String role;
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteHits = new LongAdder();
-    private final ToLongFunction<Bytes> storeClears;
+    /** Returns null until the region is open. */
+    private final Supplier<@Nullable RegionReader> reader;
+
     private volatile Bytes prefix = Bytes.EMPTY;
     private volatile MissReason presumedClear = MissReason.CLEARED;
 
     // Guarded by this.
     private final KeyHistory history = new KeyHistory();
     private final Map<MissReason, Long> misses = new EnumMap<>(MissReason.class);
+    private final Map<UnverifiedReason, Long> unverified = new EnumMap<>(UnverifiedReason.class);
     private long verifiedHits;
     private long wrongHits;
 
     /** Only these misses may still get another reason, so that no reported count decreases. */
     private long unreportedAbsences;
 
-    RoleCounters(String role, ToLongFunction<Bytes> storeClears) {
+    RoleCounters(String role, Supplier<@Nullable RegionReader> reader) {
         this.role = role;
-        this.storeClears = storeClears;
+        this.reader = reader;
     }
 
     /** Sets the prefix of the role's keys, and the likely reason for a clear by another node, once the mapping is known. */
@@ -54,25 +60,46 @@ public final class RoleCounters {
         }
     }
 
-    /** Counts a miss of a key that was looked up. An absence may be explained by a clear, or later by the outcome of the load. */
+    /** Counts a miss of a key that was looked up. An absence may be explained by a clear, by the store, or later by the outcome of the load. */
     public void miss(MissReason reason, Bytes key) {
-        updateHistory(() -> miss(reason == MissReason.ABSENT ? history.onAbsent(key) : reason));
+        MissReason cause = reason == MissReason.ABSENT ? explainAbsence(key) : reason;
+        synchronized (this) {
+            if (cause == MissReason.ABSENT) {
+                history.onCountedAsAbsent(key);
+            }
+            miss(cause);
+        }
+    }
+
+    private MissReason explainAbsence(Bytes key) {
+        long clears = storeClears();
+        synchronized (this) {
+            history.onStoreClears(clears, presumedClear);
+            MissReason known = history.onAbsent(key);
+            if (known != null) {
+                return known;
+            }
+        }
+        RegionReader open = reader.get();
+        return open == null ? MissReason.ABSENT : open.absenceCause(prefix, key);
     }
 
     void onCached(Bytes key) {
-        updateHistory(() -> history.onCached(key));
+        long clears = storeClears();
+        synchronized (this) {
+            history.onStoreClears(clears, presumedClear);
+            history.onCached(key);
+        }
     }
 
     synchronized void onClear(MissReason reason) {
         history.onClear(reason);
     }
 
-    private void updateHistory(Runnable update) {
-        long clears = storeClears.applyAsLong(prefix); // outside the lock, which the store's threads take
-        synchronized (this) {
-            history.onStoreClears(clears, presumedClear);
-            update.run();
-        }
+    /** Must be called outside the lock, which the store's threads take. */
+    private long storeClears() {
+        RegionReader open = reader.get();
+        return open == null ? 0 : open.clears(prefix);
     }
 
     synchronized void onLoadOutcome(Bytes key, boolean hasMetWriter) {
@@ -91,6 +118,25 @@ public final class RoleCounters {
     /** Counts a difference from the database. Follows {@link #verifiedHit}. */
     public synchronized void wrongHit() {
         wrongHits++;
+    }
+
+    /** Counts a hit that was due for a comparison, but cannot have one. */
+    public synchronized void unverifiedHit(UnverifiedReason reason) {
+        unverified.merge(reason, 1L, Long::sum);
+    }
+
+    /** Returns the hits of a trial that are not among its verified ones, by the label of their reason and without zeros. */
+    public synchronized Map<String, Long> unverifiedHits(RoleUse use) {
+        Map<String, Long> byLabel = new TreeMap<>();
+        long left = use.hits() - use.verifiedHits();
+        for (UnverifiedReason reason : UnverifiedReason.values()) {
+            long count = reason == UnverifiedReason.INCONCLUSIVE ? left : Math.min(left, unverified.getOrDefault(reason, 0L));
+            if (count > 0) {
+                byLabel.put(reason.label(), count);
+                left -= count;
+            }
+        }
+        return Collections.unmodifiableMap(byLabel);
     }
 
     long localHits() {

@@ -106,10 +106,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return pending().exist() || connection().isExposed() || connection().hasImplicitWrites();
     }
 
-    /** Returns whether the session's statements show only committed data. */
-    public boolean readsOnlyCommits() {
-        return !mayReadOwnChanges()
-                && loadTimestamp() != Stamp.ZERO
+    /** Returns whether the session's statements show no uncommitted data, apart from {@linkplain #mayReadOwnChanges its own}. */
+    public boolean readsOnlyCommitsOfOthers() {
+        return loadTimestamp() != Stamp.ZERO
                 && (session.isTransactionInProgress() || !DeferredLoads.mayBeInUnjoinedTransaction(session));
     }
 

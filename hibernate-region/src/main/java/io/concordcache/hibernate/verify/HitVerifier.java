@@ -10,6 +10,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.UnverifiedReason;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
@@ -64,7 +65,10 @@ public final class HitVerifier implements HitSampler {
         if (role.kind() == Role.Kind.NATURAL_ID && Callers.isNaturalIdOffer()) {
             return false; // no answer depends on this hit
         }
-        Sample sample = offersPlainLoads(session) && (settings.isTrial() || !Callers.isTransienceCheck())
+        if (!offersPlainLoads(session)) {
+            return skip(hit, session.getCacheMode().isPutEnabled() ? UnverifiedReason.FILTER : UnverifiedReason.CACHE_MODE);
+        }
+        Sample sample = settings.isTrial() || !Callers.isTransienceCheck()
                 ? take(session, hit, new Sample.State(role, key, session.getTenantIdentifier()))
                 : null;
         EntityPersister wanted = key.entity();
@@ -80,6 +84,12 @@ public final class HitVerifier implements HitSampler {
         return true;
     }
 
+    /** Counts a hit that cannot be compared, and returns whether it must still be answered as a miss. */
+    private boolean skip(Hit hit, UnverifiedReason reason) {
+        hit.counters().unverifiedHit(reason);
+        return settings.isTrial();
+    }
+
     private static boolean offersPlainLoads(SharedSessionContractImplementor session) {
         return session.getCacheMode().isPutEnabled()
                 && session.getLoadQueryInfluencers().getEnabledFilterNames().stream()
@@ -89,8 +99,14 @@ public final class HitVerifier implements HitSampler {
     @Override
     public boolean sampleResult(SharedSessionContractImplementor session, Hit hit) {
         Execution query = SessionSamples.of(session).running();
-        if (query == null || !session.getCacheMode().isPutEnabled() || !query.isRepeatable()) {
+        if (query == null) {
             return settings.isTrial();
+        }
+        if (!session.getCacheMode().isPutEnabled()) {
+            return skip(hit, UnverifiedReason.CACHE_MODE);
+        }
+        if (!query.isRepeatable()) {
+            return skip(hit, UnverifiedReason.VARYING_RESULT);
         }
         Set<String> spaces = query.statement.getAffectedTableNames();
         query.sample = take(session, hit, new Sample.Result(spaces == null ? Set.of() : Set.copyOf(spaces)));
@@ -98,25 +114,39 @@ public final class HitVerifier implements HitSampler {
         return query.sample != null || settings.isTrial();
     }
 
-    /** Returns null if the session's next statement cannot prove the entry wrong. */
+    /** Returns null, and counts the reason, if the session's next statement cannot prove the entry wrong. */
     private @Nullable Sample take(SharedSessionContractImplementor session, Hit hit, Sample.Subject subject) {
-        return take(session, hit, subject, TransactionSync.of(session).view()::showsLatestCommits);
+        TransactionSync transaction = TransactionSync.of(session);
+        if (!allowsComparison(transaction)) {
+            hit.counters().unverifiedHit(transaction.mayReadOwnChanges() ? UnverifiedReason.OWN_WRITE : UnverifiedReason.SNAPSHOT);
+            return null;
+        }
+        Sample sample = read(transaction, hit, subject, transaction.view()::showsLatestCommits);
+        if (sample != null && !sample.isShownTo(transaction)) {
+            hit.counters().unverifiedHit(UnverifiedReason.SNAPSHOT);
+            return null;
+        }
+        return sample;
     }
 
-    private @Nullable Sample take(
-            SharedSessionContractImplementor session,
-            Hit hit,
-            Sample.Subject subject,
-            BooleanSupplier showsNewerEntries) {
-        TransactionSync transaction = TransactionSync.of(session);
-        Entry entry = transaction.readsOnlyCommits() ? hit.region().entry(hit.key()) : null;
+    /** A change by JDBC may still be rolled back, so it proves no entry wrong. But a test must fail, because its hit would ignore the change. */
+    private boolean allowsComparison(TransactionSync transaction) {
+        return transaction.readsOnlyCommitsOfOthers() && (!transaction.mayReadOwnChanges() || testsJdbc(transaction));
+    }
+
+    private boolean testsJdbc(TransactionSync transaction) {
+        return settings.isTestSuite() && transaction.connection().isExposed();
+    }
+
+    private @Nullable Sample read(
+            TransactionSync transaction, Hit hit, Sample.Subject subject, BooleanSupplier showsNewerEntries) {
+        Entry entry = hit.region().entry(hit.key());
         Object value = entry == null ? null : context.values().read(hit.region().getName(), hit.tag(), entry.value());
         if (entry == null || value == null) {
             return null;
         }
         boolean isShown = entry.version() < transaction.loadTimestamp() || showsNewerEntries.getAsBoolean();
-        Sample sample = new Sample(hit, subject, entry, value, isShown);
-        return sample.isComparableIn(transaction) ? sample : null;
+        return new Sample(hit, subject, entry, value, isShown);
     }
 
     @Override
@@ -164,14 +194,17 @@ public final class HitVerifier implements HitSampler {
     private @Nullable Waiting sampleJoined(
             SharedSessionContractImplementor session, Hit place, Role role, RegionKey key) {
         Execution running = SessionSamples.of(session).running();
+        TransactionSync transaction = TransactionSync.of(session);
         if (running == null
                 || !running.replacesHit
+                || transaction.pending().exist() // the lookup might have been bypassed
+                || !allowsComparison(transaction)
                 || role.kind() == Role.Kind.NATURAL_ID
                 || !context.freshness().allows(role, session.getTenantIdentifierValue() != null)) {
             return null;
         }
-        Sample sample = take(session, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
-        if (sample == null) {
+        Sample sample = read(transaction, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
+        if (sample == null || !sample.isShownTo(transaction)) {
             return null;
         }
         place.counters().hit(true);
@@ -230,9 +263,10 @@ public final class HitVerifier implements HitSampler {
     }
 
     /** Returns the result of a comparison, or an unknown one if anything but a wrong entry may explain it. */
-    private static Finding judge(
+    private Finding judge(
             SharedSessionContractImplementor session, Sample sample, Execution source, Supplier<Finding> comparison) {
-        if (!sample.isComparableIn(TransactionSync.of(session))) {
+        TransactionSync transaction = TransactionSync.of(session);
+        if (!allowsComparison(transaction) || !sample.isShownTo(transaction)) {
             return Finding.UNKNOWN;
         }
         Finding finding;
@@ -245,10 +279,15 @@ public final class HitVerifier implements HitSampler {
                     e.getClass());
             return Finding.UNKNOWN;
         }
-        return finding.match() != Match.DIFFERENT
-                        || (source.isRepeatable() && (source.isConfirmed || sample.isCurrent()))
-                ? finding
-                : Finding.UNKNOWN;
+        if (finding.match() != Match.DIFFERENT) {
+            return finding;
+        }
+        if (!source.isRepeatable() || !(source.isConfirmed || sample.isCurrent())) {
+            return Finding.UNKNOWN;
+        }
+        return testsJdbc(transaction)
+                ? new Finding(Match.DIFFERENT, finding.difference() + ", in a transaction that has used JDBC")
+                : finding;
     }
 
     /** Follows a statement that has succeeded. */

@@ -59,11 +59,8 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     }
 
     /** Returns whether the connection must show the entry's state, if that is right and still current. */
-    boolean isComparableIn(TransactionSync transaction) {
-        return transaction.readsOnlyCommits()
-                && (transaction.view().isOnReplica()
-                        ? entry.version() < transaction.loadTimestamp()
-                        : isShownByPrimary);
+    boolean isShownTo(TransactionSync transaction) {
+        return transaction.view().isOnReplica() ? entry.version() < transaction.loadTimestamp() : isShownByPrimary;
     }
 
     /** Returns true if linearizable reads prove that no writer has locked the entry since it was sampled. */

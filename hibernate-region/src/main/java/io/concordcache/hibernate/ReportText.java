@@ -1,0 +1,80 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.raft.store.RoleUse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Formats a {@link CacheReport}. */
+final class ReportText {
+    private ReportText() {}
+
+    static String of(CacheReport report) {
+        if (report.roles().isEmpty()) {
+            return "Nothing is cached";
+        }
+        StringBuilder text = new StringBuilder(report.isTrial() ? trialSummary(report) : "");
+        List<RoleUse> neverAsked = new ArrayList<>();
+        List<RoleUse> unused = new ArrayList<>();
+        for (RoleUse role : report.roles()) {
+            if (hasLookups(role)) {
+                text.append('\n').append(describe(report, role));
+            } else {
+                (report.isNeverAsked(role) ? neverAsked : unused).add(role);
+            }
+        }
+        return text.append(names("Hibernate never asks for these, because of @TenantId or an auto-enabled filter", neverAsked))
+                .append(names("Not looked up so far", unused))
+.append(counts("clears", sum(unused, report::clears))) // they cause misses on other instances
+                .toString()
+                .strip();
+    }
+
+    /** Says how much a trial has checked, and what it could not. */
+    static String trialSummary(CacheReport report) {
+        List<RoleUse> roles = report.roles();
+        return "Trial: " + report.verifiedHits() + " of " + roles.stream().mapToLong(RoleUse::hits).sum()
+                + " hits were compared with the database, and " + report.wrongHits() + " differed (see docs/verify.md)"
+                + counts("unverified hits", sum(roles, report::unverifiedHits))
+                + names("  looked up, but never verified",
+                        roles.stream().filter(role -> hasLookups(role) && role.verifiedHits() == 0).toList());
+    }
+
+    private static boolean hasLookups(RoleUse role) {
+        return role.hits() > 0 || role.totalMisses() > 0;
+    }
+
+    private static Map<String, Long> sum(List<RoleUse> roles, Function<RoleUse, Map<String, Long>> counts) {
+        Map<String, Long> sums = new TreeMap<>();
+        roles.forEach(role -> counts.apply(role).forEach((label, count) -> sums.merge(label, count, Long::sum)));
+        return sums;
+    }
+
+    private static String describe(CacheReport report, RoleUse role) {
+        return role.role() + ": hits " + role.hits() + ", misses " + role.totalMisses() + ", verified "
+                + role.verifiedHits() + ", wrong " + role.wrongHits()
+                + counts("misses", role.misses())
+                + counts("clears", report.clears(role))
+                + counts("unverified hits", report.unverifiedHits(role))
+                + role.remedy().map(remedy -> "\n  remedy: " + remedy).orElse("");
+    }
+
+    private static String names(String title, List<RoleUse> roles) {
+        return roles.isEmpty()
+                ? ""
+                : roles.stream().map(RoleUse::role).collect(Collectors.joining(", ", "\n" + title + ": ", ""));
+    }
+
+    private static String counts(String title, Map<String, Long> counts) {
+        return counts.isEmpty()
+                ? ""
+                : counts.entrySet().stream()
+                        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                        .map(each -> each.getKey() + " " + each.getValue())
+                        .collect(Collectors.joining(", ", "\n  " + title + ": ", ""));
+    }
+}
