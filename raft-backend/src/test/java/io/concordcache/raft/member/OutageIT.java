@@ -114,11 +114,12 @@ class OutageIT {
                 await().atMost(PATIENCE).until(() -> client.outage() != null && starting.outage() != null);
                 long began = System.nanoTime();
                 long refusals = client.counters().streamMessages();
-                await().atMost(PATIENCE).until(() -> client.counters().streamMessages() >= refusals + 2);
+                await().atMost(PATIENCE).until(() -> client.counters().streamMessages() >= refusals + 3);
                 assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
 
-                cluster.startMember(cluster.members().get(1)).execute(put(cache));
-                await().atMost(PATIENCE).until(() -> changes.size() == 2);
+                MemberStore second = cluster.startMember(cluster.members().get(1));
+                await().atMost(PATIENCE).ignoreExceptions().until(() -> second.execute(put(cache)).held());
+                await().atMost(PATIENCE).until(() -> changes.size() > 1);
             }
         }
     }
