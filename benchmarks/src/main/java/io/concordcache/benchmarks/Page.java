@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Generates the tables of {@code docs/performance.md} and the README from the files in {@code benchmarks/figures}. Each table is
- * enclosed by two comments, the first of which names its file or the {@link Summary}; the surrounding text is handwritten. Machines and
+ * enclosed by two comments, the first of which names its file or a {@link Summary}; the surrounding text is handwritten. Machines and
  * configurations are listed once, as numbered setups to which the tables refer.
  */
 final class Page {
@@ -72,7 +72,8 @@ final class Page {
             String page, Map<String, FigureTable> sheets, Function<FigureTable, String> content) {
         return TABLE.matcher(page).replaceAll(found -> {
             String name = found.group(2);
-            FigureTable sheet = name.equals(Summary.NAME) ? Summary.of(sheets) : sheets.get(name);
+            Summary summary = Summary.BY_MARKER.get(name);
+            FigureTable sheet = summary != null ? summary.of(sheets) : sheets.get(name);
             if (sheet == null) {
                 throw new IllegalArgumentException("there are no figures '" + name + "'");
             }
