@@ -43,11 +43,11 @@ final class SettingsReference {
             because they may be the application's own. [`concord.hibernate.*`](hibernate-reference.md#settings) configures the \
             second-level cache.
 
-            ## Node roles
+            ## Kinds of node
 
-            Each setting below lists the node roles that it applies to (they are unrelated to the roles in `access.file`):
+            Each setting below lists the kinds of node that it applies to:
 
-            | role | description |
+            | kind | description |
             |---|---|
             | single node | an application without `members` or `servers`; it opens no port |
             | member | an application with `members`, `members.dns` or `members.file` |
@@ -55,9 +55,9 @@ final class SettingsReference {
             | client | an application with `servers` |
 
             A client fails to start if it has a node setting \
-            that is only for members, such as `directory`. The other roles fail with one that is only for \
+            that is only for members, such as `directory`. The other kinds fail with one that is only for \
             clients, such as `token.file`. \
-            Other settings that do not apply to the role are ignored, as are those that lack a prerequisite, such as \
+            Other settings that do not apply to the node are ignored, as are those that lack a prerequisite, such as \
             `members.count` without `members.dns`. One warning at startup lists them with their origins. A value \
             that equals the default is neither rejected nor listed.
 
