@@ -15,7 +15,7 @@ defaults:
 jobs:
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 240 # 150 for the tests; the rest for downloads and the builds of older releases
+    timeout-minutes: 330 # 220 for the tests; the rest for downloads and the builds of older releases
     container: # the tests use Debian's packages, and create network namespaces and mounts
       image: debian:bookworm
       options: --privileged --init --shm-size=4g
