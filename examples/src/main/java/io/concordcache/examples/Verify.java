@@ -54,7 +54,7 @@ public final class Verify {
 
     /** Throws unless hits were compared, and none was wrong. */
     private static void checkAsATestWould(EntityManagerFactory entityManagerFactory) {
-        CacheReport.of(entityManagerFactory).requireVerified();
+        CacheReport.of(entityManagerFactory).requireVerified(Country.class.getName());
     }
 
     private static SessionFactory open(String verifiedShare) {

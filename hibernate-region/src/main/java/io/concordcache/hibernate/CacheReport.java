@@ -1,19 +1,12 @@
 package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.hibernate.region.BaseRegion;
-import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.RoleUse;
-import io.concordcache.raft.store.RoleUses;
 import jakarta.persistence.EntityManagerFactory;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
 /**
@@ -21,26 +14,10 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
  * Immutable.
  */
 public final class CacheReport {
-    private final List<RoleUse> roles;
-    private final Map<RoleClears.Key, Long> clears;
-    private final Map<List<String>, Map<String, Long>> unverified = new HashMap<>();
-    private final Set<String> neverAsked;
-    private final boolean isTrial;
+    private final UsageSnapshot usage;
 
-    CacheReport(SessionFactoryCache cache) {
-        isTrial = cache.settings().verify().isTrial();
-        List<RoleUse> uses = new ArrayList<>();
-        for (BaseRegion region : cache.regions()) {
-            for (RoleUse use : region.roleUses()) {
-                uses.add(use);
-                if (isTrial) {
-                    unverified.put(keyOf(use), region.counters().of(use.role()).unverifiedHits(use));
-                }
-            }
-        }
-        roles = uses.stream().sorted(RoleUses.BY_LOSS).toList();
-        neverAsked = cache.neverAskedRoles();
-        clears = RoleClears.of(cache.store().store()).counts();
+    private CacheReport(UsageSnapshot usage) {
+        this.usage = usage;
     }
 
     /**
@@ -58,38 +35,32 @@ public final class CacheReport {
         if (regions == null) {
             throw new IllegalStateException("Concord is not the second-level cache of this session factory");
         }
-        return new CacheReport(regions.cacheOf(sessions));
+        return new CacheReport(regions.cacheOf(sessions).usage());
     }
 
     /** Returns all roles and query regions in the order of their loss: by wrong hits, then those with a remedy, then by misses. */
     public List<RoleUse> roles() {
-        return roles;
+        return usage.roles();
     }
 
     /** Returns the counts for a {@link RoleUse#role}, or nothing if it is not cached. */
     public Optional<RoleUse> role(String name) {
-        return roles.stream().filter(each -> each.role().equals(name)).findFirst();
+        return roles().stream().filter(each -> each.role().equals(name)).findFirst();
     }
 
     /** Returns the number of hits of all roles that were compared with the database. */
     public long verifiedHits() {
-        return roles.stream().mapToLong(RoleUse::verifiedHits).sum();
+        return usage.total(RoleUse::verifiedHits);
     }
 
     /** Returns the number of hits of all roles that differed from the database. */
     public long wrongHits() {
-        return roles.stream().mapToLong(RoleUse::wrongHits).sum();
+        return usage.total(RoleUse::wrongHits);
     }
 
     /** Returns how often this JVM has cleared a role, by cause. */
     public Map<String, Long> clears(RoleUse role) {
-        Map<String, Long> byCause = new TreeMap<>();
-        clears.forEach((key, count) -> {
-            if (key.cacheName().equals(role.cacheName()) && key.role().equals(role.role())) {
-                byCause.put(key.cause(), count);
-            }
-        });
-        return Collections.unmodifiableMap(byCause);
+        return usage.clears(role);
     }
 
     /**
@@ -97,42 +68,39 @@ public final class CacheReport {
      * later releases may add others. Is empty unless {@code verify} is 100%.
      */
     public Map<String, Long> unverifiedHits(RoleUse role) {
-        return unverified.getOrDefault(keyOf(role), Map.of());
+        return usage.unverifiedHits(role);
     }
 
     /**
      * Fails a test suite that has shown nothing about the cache, or has met a wrong hit.
      *
-     * @throws IllegalStateException with this report, if no hit was compared with the database, or any was wrong
+     * @param roles the {@linkplain RoleUse#role names} of roles that must each have a verified hit; not null
+     * @throws IllegalStateException with this report, if a hit was wrong, or none was compared with the database
      */
-    public void requireVerified() {
+    public void requireVerified(String... roles) {
         if (wrongHits() > 0) {
-            throw new IllegalStateException("Cache hits differed from the database (see docs/verify.md)\n" + this);
+            throw failure("Cache hits differed from the database");
+        }
+        String remedy = usage.isTrial()
+                ? "Commit the test's data, and then read it twice, in transactions that do not write"
+                : "Set " + RegionSettings.PREFIX + "verify=100%";
+        for (String name : roles) {
+            if (role(name).orElseThrow(() -> failure(name + " is not among the cached roles")).verifiedHits() == 0) {
+                throw failure("No hit of " + name + " was compared with the database. " + remedy);
+            }
         }
         if (verifiedHits() == 0) {
-            String remedy = isTrial
-                    ? "Commit the test's data, and then read it twice, in transactions that do not write"
-                    : "Set " + RegionSettings.PREFIX + "verify=100%";
-            throw new IllegalStateException(
-                    "No cache hit was compared with the database. " + remedy + " (see docs/verify.md)\n" + this);
+            throw failure("No cache hit was compared with the database. " + remedy);
         }
     }
 
-    boolean isTrial() {
-        return isTrial;
-    }
-
-    boolean isNeverAsked(RoleUse role) {
-        return neverAsked.contains(role.role());
-    }
-
-    private static List<String> keyOf(RoleUse role) {
-        return List.of(role.cacheName(), role.role());
+    private IllegalStateException failure(String message) {
+        return new IllegalStateException(message + " (see docs/verify.md)\n" + this);
     }
 
     /** Returns a few lines for each role that was used, and one for the others. The format may change. */
     @Override
     public String toString() {
-        return ReportText.of(this);
+        return ReportText.of(usage);
     }
 }

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Formats a {@link CacheReport}. */
+/** Formats the cache report. */
 final class ReportText {
     private ReportText() {}
 
-    static String of(CacheReport report) {
+    static String of(UsageSnapshot report) {
         if (report.roles().isEmpty()) {
             return "Nothing is cached";
         }
@@ -35,10 +35,10 @@ final class ReportText {
     }
 
     /** Says how much a trial has checked, and what it could not. */
-    static String trialSummary(CacheReport report) {
+    static String trialSummary(UsageSnapshot report) {
         List<RoleUse> roles = report.roles();
-        return "Trial: " + report.verifiedHits() + " of " + roles.stream().mapToLong(RoleUse::hits).sum()
-                + " hits were compared with the database, and " + report.wrongHits() + " differed (see docs/verify.md)"
+        return "Trial: " + report.total(RoleUse::verifiedHits) + " of " + report.total(RoleUse::hits)
+                + " hits were compared with the database, and " + report.total(RoleUse::wrongHits) + " differed (see docs/verify.md)"
                 + counts("unverified hits", sum(roles, report::unverifiedHits))
                 + names("  looked up, but never verified",
                         roles.stream().filter(role -> hasLookups(role) && role.verifiedHits() == 0).toList());
@@ -54,7 +54,7 @@ final class ReportText {
         return sums;
     }
 
-    private static String describe(CacheReport report, RoleUse role) {
+    private static String describe(UsageSnapshot report, RoleUse role) {
         return role.role() + ": hits " + role.hits() + ", misses " + role.totalMisses() + ", verified "
                 + role.verifiedHits() + ", wrong " + role.wrongHits()
                 + counts("misses", role.misses())

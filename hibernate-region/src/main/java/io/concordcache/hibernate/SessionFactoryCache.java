@@ -319,13 +319,9 @@ final class SessionFactoryCache implements RegionContext {
         return known;
     }
 
-    Set<String> neverAskedRoles() {
- return neverAskedRoles;
-}
-
-    List<BaseRegion> regions() {
+    UsageSnapshot usage() {
         synchronized (regions) {
-            return List.copyOf(regions);
+            return new UsageSnapshot(this, regions, neverAskedRoles);
         }
     }
 
@@ -448,7 +444,7 @@ final class SessionFactoryCache implements RegionContext {
     private void logTrial() {
         synchronized (regions) {
             if (isReady && settings.verify().isTrial()) {
-                LOG.info("{}", ReportText.trialSummary(new CacheReport(this)));
+                LOG.info("{}", ReportText.trialSummary(usage()));
             }
         }
     }

@@ -337,4 +337,17 @@ class CacheReportTest {
         assertThat(report.role(lines).orElseThrow().misses()).isEqualTo(Map.of("bypassed-auto-filter", 1L));
         assertThat(report.toString()).startsWith(lines).containsOnlyOnce("remedy: Hibernate never asks");
     }
+
+    @ParameterizedTest
+    @BasicRoles
+    void aQueryResultCanExpireBeforeItsFirstHit(StoreRole node) {
+        SessionFactory app = open(node, Map.of("amounts.time-to-live", "1ms"));
+        await().pollInSameThread().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            app.inTransaction(session -> session.createSelectionQuery("select amount from Price", Integer.class)
+                    .setCacheable(true)
+                    .setCacheRegion("amounts")
+                    .list());
+            assertThat(CacheReport.of(app).role("amounts").orElseThrow().remedy()).contains(MissReason.EXPIRED.remedy());
+        });
+    }
 }

@@ -393,7 +393,7 @@ class VerifyTest {
             assertThat(read(afterJdbc("update VersionedItem set name = 'own'", read))).contains("tea");
             assertThatThrownBy(() -> read(afterJdbc("update Item set name = 'own'", read)))
                     .isInstanceOf(CacheException.class)
-                    .hasMessageContaining("in a transaction that has used JDBC");
+                    .hasMessageContaining("This transaction has used JDBC");
             assertThat(read(read)).as("after the rollback").contains("tea");
         }
     }
@@ -439,7 +439,11 @@ class VerifyTest {
                 .hasMessageContainingAll("0 of 1 hits", "own-write 1", "never verified: " + Item.class.getName());
 
         warm(VerifyTest::name);
-        CacheReport.of(factory).requireVerified();
+        CacheReport report = CacheReport.of(factory);
+        report.requireVerified();
+        report.requireVerified(Item.class.getName());
+        assertThatThrownBy(() -> report.requireVerified(Order.class.getName())).hasMessageContaining("No hit of");
+        assertThatThrownBy(() -> report.requireVerified("Item")).hasMessageContaining("not among the cached roles");
 
         assertFoundOnce(VerifyTest::name, "update Item set name = 'mate'", "mate");
         assertThatThrownBy(CacheReport.of(factory)::requireVerified).hasMessageContaining("and 1 differed");

@@ -484,6 +484,7 @@ final class CacheData {
     void removeSelected(PrefixLock lock, long stamp, List<Change> changes) {
         if (lock.since() == 0) {
             validator().versionFloors().dropPrefix(lock.prefix());
+            evictions.onClear();
         }
         if (!lock.mayRemove(newestVersion)) {
             return;

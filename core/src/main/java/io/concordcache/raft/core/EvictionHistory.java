@@ -17,10 +17,10 @@ final class EvictionHistory {
     private volatile @Nullable KeyMarks keys;
 
     EvictionHistory(CacheDefinition cache) {
-        isEnabled = cache.name().startsWith(CacheDefinition.nameOfRegion(""));
+        isEnabled = CacheDefinition.isRegion(cache.name());
     }
 
-    /** The eviction policy names the version of its victim. Hibernate discards a doubtful entry whatever its version. */
+    /** The eviction policy names the version of its victim. Hibernate does so only for the few entries of lost commits. */
     void onEviction(Command.Write write) {
         if (write.then() instanceof Mutation.Evict && write.when() instanceof Condition.VersionIs) {
             record(write.key(), EVICTED);
@@ -48,6 +48,11 @@ final class EvictionHistory {
         if (known != null) {
             var unused = known.remove(key);
         }
+    }
+
+    /** Follows the clear of a role. Hashes do not tell the roles apart, so all keys are forgotten. */
+    void onClear() {
+        keys = null;
     }
 
     /** Returns {@code EVICTED}, {@code EXPIRED} or null. */

@@ -162,7 +162,7 @@ public final class RowSelector {
             MappedTable table = parameters.get(0).table;
             if (parameters.stream().allMatch(each -> each.table.equals(table)) && refusedTables.add(table.name())) {
                 LOG.warn(
-                        "Writes clear the roles that read {}, because their keys cannot be selected. Grant SELECT on it: {}",
+                        "Writes clear the cached entities and collections that read {}, because their keys cannot be selected. Grant SELECT on it: {}",
                         table.sqlName(),
                         e.getMessage());
             }

@@ -18,7 +18,7 @@ final class KeyHistory {
     /** The keys that were counted as absent, and whose load has no outcome yet. */
     private final KeyMarks missed = new KeyMarks(MAX_MISSED);
 
-    /** The cause of the clear that has ended each generation. */
+    /** The cause of the clear that has ended each generation. Their numbers wrap around, so an old key may get a later cause. */
     private final MissReason[] endings = new MissReason[KeyMarks.MAX_MARK + 1];
 
     private final Set<MissReason> ownClears = EnumSet.noneOf(MissReason.class);

@@ -91,7 +91,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             if (query != null) {
                 query.omitResult(); // or each put would cause the misses that send the next
             }
-            lookups.miss(MissReason.ABSENT, name);
+            lookups.miss(MissReason.ABSENT);
             return null;
         }
         if (!isLocal

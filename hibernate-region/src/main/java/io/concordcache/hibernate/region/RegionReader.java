@@ -119,9 +119,9 @@ public final class RegionReader {
         return Objects.requireNonNullElse(store.read(region, () -> reader.clears(prefix)), 0L);
     }
 
-    /** See {@link EntryReader#absenceCause}. */
-    MissReason absenceCause(Bytes prefix, Bytes key) {
-        Change.Kind cause = store.read(region, () -> reader.absenceCause(prefix, key));
+    /** See {@link EntryReader#absenceCause}. A client spends no request on a key that is new to it. */
+    MissReason absenceCause(Bytes prefix, Bytes key, boolean mayHaveSeenIt) {
+        Change.Kind cause = isMember || (mayHaveSeenIt && !store.isSlow()) ? store.read(region, () -> reader.absenceCause(prefix, key)) : null;
         if (cause == null) {
             return MissReason.ABSENT;
         }

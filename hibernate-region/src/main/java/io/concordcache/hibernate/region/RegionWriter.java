@@ -70,6 +70,7 @@ public final class RegionWriter {
 
     /** Like {@link #offer}, for a query result. On a cluster, other threads miss instead of waiting. */
     boolean offerResult(Bytes key, Command.Write put) {
+        counters.onCached(key);
         if (!store.store().isClustered()) {
             return offer(key, put);
         }

@@ -73,15 +73,16 @@ public final class RoleCounters {
 
     private MissReason explainAbsence(Bytes key) {
         long clears = storeClears();
+        MissReason known;
         synchronized (this) {
             history.onStoreClears(clears, presumedClear);
-            MissReason known = history.onAbsent(key);
-            if (known != null) {
-                return known;
-            }
+            known = history.onAbsent(key);
+        }
+        if (known != null && known != MissReason.ABSENT) {
+            return known;
         }
         RegionReader open = reader.get();
-        return open == null ? MissReason.ABSENT : open.absenceCause(prefix, key);
+        return open == null ? MissReason.ABSENT : open.absenceCause(prefix, key, known == null);
     }
 
     void onCached(Bytes key) {

@@ -285,9 +285,13 @@ public final class HitVerifier implements HitSampler {
         if (!source.isRepeatable() || !(source.isConfirmed || sample.isCurrent())) {
             return Finding.UNKNOWN;
         }
-        return testsJdbc(transaction)
-                ? new Finding(Match.DIFFERENT, finding.difference() + ", in a transaction that has used JDBC")
-                : finding;
+        if (!testsJdbc(transaction)) {
+            return finding;
+        }
+        // No poll would confirm a change that is rolled back.
+        return reporter.isWatched(sample)
+                ? Finding.UNKNOWN
+                : new Finding(Match.DIFFERENT, finding.difference() + ". This transaction has used JDBC, and must evict what that has changed before it reads");
     }
 
     /** Follows a statement that has succeeded. */
