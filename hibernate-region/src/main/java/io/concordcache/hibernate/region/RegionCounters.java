@@ -22,11 +22,11 @@ public final class RegionCounters implements AutoCloseable {
     private final LongAdder waits = new LongAdder();
     private final LongAdder waitedNanos = new LongAdder();
 
-    private final Supplier<@Nullable RegionReader> reader;
+    private final Supplier<@Nullable RemovalSource> reader;
     private CacheStore.@Nullable Subscription registration;
 
     /** @param reader returns null until the region is open */
-    RegionCounters(Supplier<@Nullable RegionReader> reader) {
+    RegionCounters(Supplier<@Nullable RemovalSource> reader) {
         this.reader = reader;
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one open region, and keeps its decoded values. A failed read is a miss. Callers always pass the same tag for a key.
  * Thread-safe.
  */
-public final class RegionReader {
+public final class RegionReader implements RemovalSource {
     /** A decoded value in the near cache. */
     private static final class NearEntry extends DecodedValue<Object> {
         /** Null if sessions can share the value. */
@@ -114,13 +114,14 @@ public final class RegionReader {
                 : null;
     }
 
-    /** See {@link EntryReader#clears}. */
-    long clears(Bytes prefix) {
+    @Override
+    public long clears(Bytes prefix) {
         return Objects.requireNonNullElse(store.read(region, () -> reader.clears(prefix)), 0L);
     }
 
-    /** See {@link EntryReader#absenceCause}. A client spends no request on a key that is new to it. */
-    MissReason absenceCause(Bytes prefix, Bytes key, boolean mayHaveSeenIt) {
+    /** A client spends no request on a key that is new to it. */
+    @Override
+    public MissReason absenceCause(Bytes prefix, Bytes key, boolean mayHaveSeenIt) {
         Change.Kind cause = isMember || (mayHaveSeenIt && !store.isSlow()) ? store.read(region, () -> reader.absenceCause(prefix, key)) : null;
         if (cause == null) {
             return MissReason.ABSENT;

@@ -18,7 +18,7 @@ public final class RoleCounters {
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteHits = new LongAdder();
     /** Returns null until the region is open. */
-    private final Supplier<@Nullable RegionReader> reader;
+    private final Supplier<@Nullable RemovalSource> reader;
 
     private volatile Bytes prefix = Bytes.EMPTY;
     private volatile MissReason presumedClear = MissReason.CLEARED;
@@ -33,7 +33,7 @@ public final class RoleCounters {
     /** Only these misses may still get another reason, so that no reported count decreases. */
     private long unreportedAbsences;
 
-    RoleCounters(String role, Supplier<@Nullable RegionReader> reader) {
+    RoleCounters(String role, Supplier<@Nullable RemovalSource> reader) {
         this.role = role;
         this.reader = reader;
     }
@@ -81,7 +81,7 @@ public final class RoleCounters {
         if (known != null && known != MissReason.ABSENT) {
             return known;
         }
-        RegionReader open = reader.get();
+        RemovalSource open = reader.get();
         return open == null ? MissReason.ABSENT : open.absenceCause(prefix, key, known == null);
     }
 
@@ -99,7 +99,7 @@ public final class RoleCounters {
 
     /** Must be called outside the lock, which the store's threads take. */
     private long storeClears() {
-        RegionReader open = reader.get();
+        RemovalSource open = reader.get();
         return open == null ? 0 : open.clears(prefix);
     }
 
