@@ -4,6 +4,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The route for the reads of all members and their clients. Callers see the caches on which they have a role. */
+/** The route for the reads of all members and their clients. Callers see the caches on which they have an access role. */
 final class UsageRoutes {
     private final CacheStore store;
 
@@ -56,7 +57,7 @@ final class UsageRoutes {
 
     private static List<Map<String, @Nullable Object>> roles(Collection<RoleUse> roles, HttpRequest request) {
         List<Map<String, @Nullable Object>> visible = new ArrayList<>();
-        for (RoleUse use : roles) {
+        for (RoleUse use : roles.stream().sorted(RoleUses.BY_LOSS).toList()) {
             if (!request.caller().roles(use.cacheName()).isEmpty()) {
                 visible.add(Json.object(
                         "cache", use.cacheName(),

@@ -3,6 +3,9 @@ package io.concordcache.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -118,6 +121,35 @@ class UsageIT {
     }
 
     @Test
+    void listsTheGreatestLossFirstAndNoRemedyForASmallOne() throws Exception {
+        List<RoleUse> byLoss = List.of(
+                new RoleUse(REGION, "Wrong", 10, Map.of(), 1, 1),
+                new RoleUse(REGION, "Evicted", 10, Map.of("evicted", 500L), 0, 0),
+                new RoleUse(REGION, "Cold", 10, Map.of("absent", 900L), 0, 0),
+                new RoleUse(REGION, "Good", 99_500, Map.of("evicted", 500L), 0, 0),
+                new RoleUse(REGION, "Archived", 0, Map.of(), 0, 0));
+        try (AdminPortFixture port = AdminPortFixture.start(MemberStore.start(MemberSettings.memory()), null)) {
+            assertThat(create(port.store(), REGION)).isPositive();
+            RoleUses.of(port.store()).add(() -> byLoss).close();
+
+            JsonObject usage =
+                    JsonParser.parseString(port.get("/v1/usage").body()).getAsJsonObject();
+            List<JsonObject> roles = usage.getAsJsonArray("roles").asList().stream()
+                    .map(JsonElement::getAsJsonObject)
+                    .toList();
+            assertThat(roles)
+                    .map(role -> role.get("role").getAsString())
+                    .containsExactly("Wrong", "Evicted", "Cold", "Good", "Archived");
+            assertThat(roles)
+                    .map(role -> !role.get("remedy").isJsonNull())
+                    .containsExactly(true, true, false, false, false);
+            assertThat(roles)
+                    .allSatisfy(role -> assertThat(role.keySet())
+                            .containsExactly("cache", "role", "hits", "misses", "verifiedHits", "wrongHits", "remedy"));
+        }
+    }
+
+    @Test
     void aSingleNodeShowsOnlyTheCallersCaches(@TempDir Path directory) throws Exception {
         Path access = Files.writeString(
                 directory.resolve("access"),
@@ -136,6 +168,10 @@ class UsageIT {
                             .body())
                     .contains("orders")
                     .doesNotContain("Item");
+            assertThat(port.get("/metrics", "Authorization", "Bearer orders-token")
+                            .body())
+                    .as("metrics are not filtered")
+                    .contains("role=\"Item\"");
         }
     }
 }
