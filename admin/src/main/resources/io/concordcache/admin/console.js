@@ -270,7 +270,7 @@ function memoryCell(memory) {
 }
 
 function memberRow(member) {
-  // A learner that does not respond keeps its role.
+  // A learner that does not respond keeps its Raft role.
   const isSilent = member.role === 'unreachable' || (member.role === 'replica' && member.lastIndex === null);
   const actions = element('td', null, 'actions');
   if (administers()) {
@@ -364,39 +364,9 @@ function cacheRow(cache, reads) {
     element('td', count(cache.expirations), 'number wide'), actions);
 }
 
-function regionRow(region) {
-  const hits = Number(region.localHits) + Number(region.remoteHits);
-  const time = millis => millis < 1000 ? millis.toFixed(millis < 10 ? 3 : 0) + ' ms' : duration(millis);
-  const waited = Number(region.waitedMillis);
-  const figures = [count(region.localHits), count(region.remoteHits), count(region.misses), hitRatio(hits, Number(region.misses)),
-    count(region.waits), time(waited), hits ? time(waited / hits) : '–'];
-  return row(element('td', region.cache.replace(/^hibernate:/, ''), 'name'), ...figures.map(figure => element('td', figure, 'number')));
-}
-
 const sum = values => values.reduce((all, value) => all + Number(value), 0);
-const missesOf = role => sum(Object.values(role.misses));
 
-function roleRow(role) {
-  const name = element('td', role.role, 'name');
-  const region = role.cache.replace(/^hibernate:/, '');
-  if (region !== role.role) {
-    name.append(element('small', 'in ' + region));
-  }
-  const reasons = element('td', missesOf(role) ? null : '0', 'reasons');
-  reasons.append(...Object.entries(role.misses).sort((a, b) => b[1] - a[1])
-    .map(([reason, misses]) => element('div', count(misses) + ' ' + reason)));
-  return row(
-    name, element('td', count(role.hits), 'number'), element('td', hitRatio(Number(role.hits), missesOf(role)), 'number'),
-    element('td', count(role.verifiedHits), 'number'),
-    element('td', count(role.verifiedHits || role.wrongHits ? role.wrongHits : null), role.wrongHits ? 'number wrong' : 'number'),
-    reasons, element('td', role.remedy, 'remedy'));
-}
-
-function showUsage(usage) {
-  const roles = usage.roles.filter(role => role.hits || role.wrongHits || missesOf(role))
-    .sort((a, b) => b.wrongHits - a.wrongHits || missesOf(b) - missesOf(a));
-  fill($('role-rows'), roles, roleRow);
-  $('roles').hidden = roles.length === 0;
+function showUncountedMembers(usage) {
   const unknown = usage.members.filter(member => !member.caches).map(member => member.id);
   banner($('partial'), unknown.length ? 'Reads and hits at ' + unknown.join(', ')
     + ' are unknown and left out: no response, or an older release.' : '');
@@ -415,6 +385,108 @@ function cacheNames(caches) {
       select.value = chosen;
     }
   }
+}
+
+// Hibernate regions
+
+/**
+ * Adds up some roles of a region. The region's own counts can be higher, because releases before 0.5.0 report no roles, or lower,
+ * because they come from another response.
+ *
+ * @param counts the region's item in the status, if any
+ */
+function summarize(name, roles, counts) {
+  return {
+    name, roles, counts,
+    hits: Math.max(sum(roles.map(role => role.hits)), counts ? sum([counts.localHits, counts.remoteHits]) : 0),
+    misses: Math.max(sum(roles.flatMap(role => Object.values(role.misses))), counts?.misses ?? 0),
+    verifiedHits: sum(roles.map(role => role.verifiedHits)),
+    wrongHits: sum(roles.map(role => role.wrongHits)),
+    hasRemedy: roles.some(role => role.remedy)
+  };
+}
+
+const summarizeRole = role => summarize(role.role, [role]);
+
+/** A region that is only written counts as used, because commits wait for it. */
+const isUsed = summary => sum([summary.hits, summary.misses, summary.verifiedHits, summary.wrongHits, summary.counts?.waits ?? 0]) > 0;
+
+/** Orders regions as the server orders roles, in RoleUses.BY_LOSS. */
+const byLoss = (a, b) => b.wrongHits - a.wrongHits || b.hasRemedy - a.hasRemedy || b.misses - a.misses || b.hits - a.hits
+  || a.name.localeCompare(b.name, 'en');
+
+/** Lets a class name wrap after its dots. */
+function wrappingName(tag, name) {
+  const made = element(tag);
+  made.append(...name.match(/[^.]*\.?/g).flatMap(part => [part, element('wbr')]));
+  return made;
+}
+
+function figureCell(figure, details) {
+  const cell = element('td', figure, 'number detailed');
+  cell.append(...details.map(detail => element('small', detail)));
+  return cell;
+}
+
+function waitCell({counts, hits}) {
+  if (!counts) {
+    return element('td');
+  }
+  const time = millis => millis < 1000 ? millis.toFixed(millis < 10 ? 3 : 0) + ' ms' : duration(millis);
+  const waited = Number(counts.waitedMillis);
+  return figureCell(hits ? time(waited / hits) : '–',
+    [count(counts.waits) + (counts.waits === 1 ? ' wait' : ' waits'), time(waited) + ' in total']);
+}
+
+/** @param kind 'region', or 'role' for a row below that of its region */
+function summaryRow(summary, kind) {
+  const {roles, counts, hits, misses, verifiedHits, wrongHits} = summary;
+  const role = roles.length === 1 ? roles[0] : null;
+  const name = element('td', null, 'name ' + kind);
+  name.append(wrappingName('span', summary.name));
+  if (role && role.role !== summary.name) {
+    name.append(wrappingName('small', role.role));
+  }
+  if (role?.remedy) {
+    name.append(element('p', role.remedy, 'remedy'));
+  }
+  const reasons = Object.entries(role?.misses ?? {}).sort((a, b) => b[1] - a[1]);
+  return row(
+    name, element('td', hitRatio(hits, misses), 'number ratio'),
+    figureCell(count(hits), counts ? [count(counts.localHits) + ' local', count(counts.remoteHits) + ' remote'] : []),
+    figureCell(count(misses), reasons.map(([reason, times]) => count(times) + ' ' + reason)),
+    waitCell(summary), element('td', count(roles.length ? verifiedHits : null), 'number'),
+    element('td', count(verifiedHits || wrongHits ? wrongHits : null), wrongHits ? 'number wrong' : 'number'));
+}
+
+function regionRows(region) {
+  const roles = region.roles.length > 1 ? region.roles : [];
+  return [summaryRow(region, 'region'), ...roles.map(role => summaryRow(summarizeRole(role), 'role'))];
+}
+
+function showRegions(status, usage) {
+  const counts = new Map(status.regions.map(region => [region.cache, region]));
+  const rolesByCache = new Map([...status.regions, ...usage.roles].map(each => [each.cache, []]));
+  usage.roles.forEach(role => rolesByCache.get(role.cache).push(role));
+  const used = [];
+  const unused = [];
+  rolesByCache.forEach((roles, cache) => {
+    const name = cache.replace(/^hibernate:/, '');
+    const describe = role => role.role + (role.role === name ? '' : ' in ' + name);
+    const isShown = role => roles.length === 1 || isUsed(summarizeRole(role));
+    const region = summarize(name, roles.filter(isShown), counts.get(cache));
+    if (isUsed(region)) {
+      used.push(region);
+      unused.push(...roles.filter(role => !isShown(role)).map(describe));
+    } else {
+      unused.push(...(roles.length ? roles.map(describe) : [name]));
+    }
+  });
+  fill($('region-rows'), used.sort(byLoss).flatMap(regionRows), made => made);
+  banner($('unused-count'), count(unused.length) + ' unused');
+  banner($('unused-names'), unused.sort().join(', '));
+  $('unused').hidden = unused.length === 0;
+  $('regions').hidden = rolesByCache.size === 0;
 }
 
 // Charts
@@ -708,8 +780,6 @@ function showStatus(health, status) {
   fill($('member-rows'), status.members, memberRow);
   $('feature-level').textContent = describeFeatureLevel(status);
   fill($('client-rows'), status.members, clientRow);
-  fill($('region-rows'), status.regions, regionRow);
-  $('regions').hidden = status.regions.length === 0;
   $('state').classList.toggle('warn', health.healthy);
   banner($('state'), condition(health, status.members, status.memoryWarning));
   const isAddedShard = status.shard === 'added';
@@ -723,7 +793,7 @@ async function lookAtUsage() {
   const at = performance.now();
   const [metrics, usage] = await Promise.all([ask('GET', '/metrics'), ask('GET', '/v1/usage')]);
   chart(at, metrics, usage);
-  showUsage(usage);
+  showUncountedMembers(usage);
   return usage;
 }
 
@@ -751,7 +821,7 @@ async function look() {
   const caches = listsCaches ? started(lookAtCaches(usage)) : null;
   const [health, status] = await Promise.all([checked, ask('GET', '/v1/status')]);
   showStatus(health, status);
-  await usage;
+  showRegions(status, await usage);
   if (listsCaches) {
     showShards(status.shard === 'home' ? await ask('GET', '/v1/shards') : null);
     await (caches ?? lookAtCaches(usage));

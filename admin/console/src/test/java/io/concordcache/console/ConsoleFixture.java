@@ -27,6 +27,7 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
@@ -82,7 +83,8 @@ abstract class ConsoleFixture {
         Files.writeString(
                 access,
                 "token anna read,write,admin *\nsha256 anna " + sha256("boss-token")
-                        + "\ntoken rita read *\nsha256 rita " + sha256("look-token") + "\n");
+                        + "\ntoken rita read *\nsha256 rita " + sha256("look-token")
+                        + "\ntoken sam read hibernate:stock\nsha256 sam " + sha256("stock-token") + "\n");
         server = AdminServer.start(cluster.store("a"), AdminSettings.of(anyPort(), null, access));
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
         playwright = Playwright.create(
@@ -164,7 +166,7 @@ abstract class ConsoleFixture {
         within(dialog).isVisible();
         dialog.locator("input").fill(token);
         page.keyboard().press("Enter");
-        within(page.locator("#me")).hasText(Pattern.compile("token (anna|rita)"));
+        within(page.locator("#me")).hasText(Pattern.compile("token (anna|rita|sam)"));
     }
 
     static LocatorAssertions within(Locator locator) {
@@ -208,6 +210,10 @@ abstract class ConsoleFixture {
             var unused = client.countUse(name, () -> new CacheUse(use));
             page.waitForCondition(() -> cluster.store("a").admin().status().members().stream()
                     .anyMatch(member -> use.equals(member.regions().get(name))));
+            // Roles follow in a report of their own, which closing the client could cut off.
+            MemberUsage.Source source = (MemberUsage.Source) cluster.store("a").admin();
+            page.waitForCondition(() -> source.usage().values().stream()
+                    .anyMatch(usage -> usage != null && usage.roles().containsAll(List.of(roles))));
         }
     }
 

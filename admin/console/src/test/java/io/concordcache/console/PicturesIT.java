@@ -36,7 +36,7 @@ class PicturesIT extends ConsoleFixture {
                         49_550,
                         Map.of("absent", 398L, "locked", 14L),
                         51,
-                        1));
+                        0));
         useRegion(
                 "shop.Stock",
                 new RegionUse(310, 520, 2_870, 4_105, 4_900_000_000L),
@@ -47,6 +47,12 @@ class PicturesIT extends ConsoleFixture {
                         Map.of("cleared-bulk-statement", 2_640L, "absent", 230L),
                         2,
                         0));
+        useRegion(
+                "customers",
+                new RegionUse(9_480, 620, 310, 790, 810_000_000),
+                new RoleUse("hibernate:customers", "shop.Customer", 7_200, Map.of("absent", 190L), 8, 0),
+                new RoleUse("hibernate:customers", "shop.Customer.addresses", 2_900, Map.of("absent", 120L), 3, 0));
+        assertThat(cache("hibernate:shop.Coupon", 0)).isPositive();
         record Look(String name, ColorScheme scheme, int width, int height) {}
         for (Look look : List.of(
                 new Look("console-light", ColorScheme.LIGHT, 1280, 1000),
@@ -68,6 +74,9 @@ class PicturesIT extends ConsoleFixture {
             page.locator("#look-up [name=key]").fill("orders-7");
             page.keyboard().press("Enter");
             within(page.locator("#entry-value")).isVisible();
+            // Otherwise Chromium may capture parts that it has not painted yet.
+            page.setViewportSize(look.width, (Integer) page.evaluate("document.documentElement.scrollHeight"));
+            page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(place.resolve(look.name + ".png"))
                     .setFullPage(true));
