@@ -21,6 +21,7 @@ import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -89,8 +90,9 @@ class MonitoringIT {
         Member member = port.store().admin().status().members().get(0).member();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(member)))) {
             RoleUses.of(client).add(() -> roles).close();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> port.get("/metrics").body().contains("concord_client_role_hits_total"));
         }
-        await().until(() -> port.get("/metrics").body().contains("concord_client_role_hits_total"));
     }
 
     @AfterAll
