@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Scrape /metrics on each admin port with a token that has any role, in one job per cluster or shard.
+# Alert rules for Prometheus. Scrape /metrics on each admin port with a token that has any access role, in one job per cluster or shard.
 # A member that is down reports no metrics, so the availability rules also use the metric "up".
 groups:
   - name: concord

@@ -63,7 +63,7 @@ final class CacheRoutes {
         return ProblemException.of(404, "no-such-cache", "there is no cache '" + name + "'");
     }
 
-    /** Lists the caches on which the caller has a role. */
+    /** Lists the caches on which the caller has an access role. */
     private AdminResponse list(HttpRequest request) {
         Map<String, CacheMetrics> counted = metricsByCache();
         List<Map<String, @Nullable Object>> caches = new ArrayList<>();

@@ -188,7 +188,7 @@ final class ClusterRoutes {
                 members));
     }
 
-    /** Sums over the members, for the Hibernate regions on which the caller has a role. */
+    /** Sums over the members, for the Hibernate regions on which the caller has an access role. */
     private static List<Map<String, @Nullable Object>> regions(ClusterStatus status, HttpRequest request) {
         Map<String, RegionUse> totals = new TreeMap<>();
         for (MemberStatus member : status.members()) {

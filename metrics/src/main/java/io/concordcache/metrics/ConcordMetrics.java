@@ -110,9 +110,9 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Registers the meters, tagged with {@code cluster} and {@code member}; a client has {@code member=client}. If
-     * another store already uses these tags in the registry, the member name gets the suffix {@code -2} (or higher).
-     * Binding to the same registry again does nothing.
+     * Registers the meters, tagged with {@code cluster} and {@code member}; a client has {@code member=client} and an
+     * empty {@code cluster}. If another store already uses these tags in the registry, the member name gets the suffix
+     * {@code -2} (or higher). Binding to the same registry again does nothing.
      */
     @Override
     public void bindTo(MeterRegistry registry) {
@@ -280,7 +280,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 if (role != Role.UNREACHABLE) {
                     own.add(gauge(
                             "concord.member.role",
-                            "1 for this member's current role, else 0",
+                            "1 for this member's current Raft role, else 0",
                             null,
                             tags.and("role", lower(role)),
                             () -> member(of -> of.role() == role ? 1 : 0)));
