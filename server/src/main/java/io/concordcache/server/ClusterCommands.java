@@ -176,7 +176,7 @@ final class ClusterCommands {
 
     @Command(
             name = "transfer",
-            description = "Transfers leadership to the given member, or to the most up-to-date one.",
+            description = "Transfers leadership to the given member, or preferably to one that has caught up.",
             footerHeading = "%nExamples:%n",
             footer = "  concord leader transfer b:7800")
     static final class LeaderTransfer extends StoreCommand {

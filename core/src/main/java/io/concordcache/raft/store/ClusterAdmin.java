@@ -62,7 +62,7 @@ public interface ClusterAdmin {
         throw new RequestRejectedException(Reason.NO_CLUSTER, "this store has no feature level");
     }
 
-    /** Transfers leadership to the given member, or to the most up-to-date one if {@code id} is null. */
+    /** Transfers leadership to the given member, or preferably to one that has caught up if {@code id} is null. */
     void transferLeadership(@Nullable String id);
 
     /** Makes the given member, or all members if {@code id} is null, take a snapshot and compact its log. */

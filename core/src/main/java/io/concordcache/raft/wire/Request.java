@@ -679,7 +679,7 @@ public sealed interface Request {
         }
     }
 
-    /** Transfers leadership to this member, or to the most up-to-date one if the id is empty. */
+    /** Transfers leadership to this member, or preferably to one that has caught up if the id is empty. */
     record Transfer(String id) implements Request {
         @Override
         public void needs(Needs needs) {
