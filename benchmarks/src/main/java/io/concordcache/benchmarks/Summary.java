@@ -18,24 +18,29 @@ record Summary(List<Row> rows, List<Column> columns) {
     private static final Column CONCORD = new Column("Concord", "Concord client");
 
     static final Summary ONE_USER = new Summary(
-        List.of(
-            new Row("stale pages served", "application", "stale"),
-            new Row("SQL statements per request", "application-mix", "warm: SQL statements"),
-            new Row("reading a product page, median", "application-pages", "warm: detail"),
-            new Row("writing an order, median", "application-pages", "warm: checkout"),
-            new Row("all requests, mean", "application-mix", "warm: mean latency"),
-            new Row("all requests, p99", "application-mix", "warm: p99")),
-        List.of(NO_CACHE, CONCORD, new Column("Ehcache, unclustered", "Ehcache"), HAZELCAST, new Column("Redisson", "Redisson")));
+            List.of(
+                    new Row("stale pages served", "application", "stale"),
+                    new Row("SQL statements per request", "application-mix", "warm: SQL statements"),
+                    new Row("reading a product page, median", "application-pages", "warm: detail"),
+                    new Row("writing an order, median", "application-pages", "warm: checkout"),
+                    new Row("all requests, mean", "application-mix", "warm: mean latency"),
+                    new Row("all requests, p99", "application-mix", "warm: p99")),
+            List.of(
+                    NO_CACHE,
+                    CONCORD,
+                    new Column("Ehcache, unclustered", "Ehcache"),
+                    HAZELCAST,
+                    new Column("Redisson", "Redisson")));
 
     private static final Summary MANY_USERS = new Summary(
-        List.of(
-            new Row("stale pages served", "users", "stale"),
-            new Row("throughput", "users", "full load: throughput"),
-            new Row("a write, median", "users", "full load: median write"),
-            new Row("all requests, p99", "users", "full load: p99"),
-            new Row("all buy one product: throughput", "users", "hot row: throughput"),
-            new Row("all buy one product: p99", "users", "hot row: p99")),
-        List.of(NO_CACHE, CONCORD, HAZELCAST));
+            List.of(
+                    new Row("stale pages served", "users", "stale"),
+                    new Row("throughput", "users", "full load: throughput"),
+                    new Row("a write, median", "users", "full load: median write"),
+                    new Row("all requests, p99", "users", "full load: p99"),
+                    new Row("all buy one product: throughput", "users", "hot row: throughput"),
+                    new Row("all buy one product: p99", "users", "hot row: p99")),
+            List.of(NO_CACHE, CONCORD, HAZELCAST));
 
     static final Map<String, Summary> BY_MARKER = Map.of("summary", ONE_USER, "summary-users", MANY_USERS);
 

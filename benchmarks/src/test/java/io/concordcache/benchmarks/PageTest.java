@@ -82,7 +82,8 @@ class PageTest {
 
     @Test
     void theSummaryNamesWhatIsMissing() {
-        assertThatThrownBy(() -> Summary.ONE_USER.of(Map.of())).hasMessage("the summary needs the figures 'application'");
+        assertThatThrownBy(() -> Summary.ONE_USER.of(Map.of()))
+                .hasMessage("the summary needs the figures 'application'");
         assertThatThrownBy(() -> Summary.ONE_USER.of(Map.of("application", PUTS)))
                 .hasMessage("the summary needs 'stale' of 'no cache' in the figures 'application'");
     }

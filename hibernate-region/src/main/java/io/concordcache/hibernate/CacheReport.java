@@ -6,7 +6,6 @@ import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
 /**
@@ -85,7 +84,10 @@ public final class CacheReport {
                 ? "Commit the test's data, and then read it twice, in transactions that do not write"
                 : "Set " + RegionSettings.PREFIX + "verify=100%";
         for (String name : roles) {
-            if (role(name).orElseThrow(() -> failure(name + " is not among the cached roles")).verifiedHits() == 0) {
+            if (role(name)
+                            .orElseThrow(() -> failure(name + " is not among the cached roles"))
+                            .verifiedHits()
+                    == 0) {
                 throw failure("No hit of " + name + " was compared with the database. " + remedy);
             }
         }

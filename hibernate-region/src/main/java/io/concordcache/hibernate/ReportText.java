@@ -27,9 +27,10 @@ final class ReportText {
                 (report.isNeverAsked(role) ? neverAsked : unused).add(role);
             }
         }
-        return text.append(names("Hibernate never asks for these, because of @TenantId or an auto-enabled filter", neverAsked))
+        return text.append(names(
+                        "Hibernate never asks for these, because of @TenantId or an auto-enabled filter", neverAsked))
                 .append(names("Not looked up so far", unused))
-.append(counts("clears", sum(unused, report::clears))) // they cause misses on other instances
+                .append(counts("clears", sum(unused, report::clears))) // they cause misses on other instances
                 .toString()
                 .strip();
     }
@@ -38,10 +39,14 @@ final class ReportText {
     static String trialSummary(UsageSnapshot report) {
         List<RoleUse> roles = report.roles();
         return "Trial: " + report.total(RoleUse::verifiedHits) + " of " + report.total(RoleUse::hits)
-                + " hits were compared with the database, and " + report.total(RoleUse::wrongHits) + " differed (see docs/verify.md)"
+                + " hits were compared with the database, and " + report.total(RoleUse::wrongHits)
+                + " differed (see docs/verify.md)"
                 + counts("unverified hits", sum(roles, report::unverifiedHits))
-                + names("  looked up, but never verified",
-                        roles.stream().filter(role -> hasLookups(role) && role.verifiedHits() == 0).toList());
+                + names(
+                        "  looked up, but never verified",
+                        roles.stream()
+                                .filter(role -> hasLookups(role) && role.verifiedHits() == 0)
+                                .toList());
     }
 
     private static boolean hasLookups(RoleUse role) {

@@ -187,7 +187,10 @@ final class SessionFactoryCache implements RegionContext {
         });
         AutoFilters filters = new AutoFilters(sessionFactory());
         neverAskedRoles = filters.collections();
-        CollectionListenerAdapter.install(sessionFactory(), event -> CollectionAccess.countIfFiltered(event, filters), StaleEntryEvictor::evictCollection);
+        CollectionListenerAdapter.install(
+                sessionFactory(),
+                event -> CollectionAccess.countIfFiltered(event, filters),
+                StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         MultiLoadDecorator.install(
                 sessionFactory(),

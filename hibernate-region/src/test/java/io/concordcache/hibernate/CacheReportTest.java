@@ -235,7 +235,13 @@ class CacheReportTest {
         find(app, Price.class);
 
         eventually(() -> assertThat(CacheReport.of(app).toString())
-                .containsSubsequence("Price:", "wrong 1", "plain SQL", "Invoice:", "clears: subquery", MissReason.CLEARED_SUBQUERY.remedy()));
+                .containsSubsequence(
+                        "Price:",
+                        "wrong 1",
+                        "plain SQL",
+                        "Invoice:",
+                        "clears: subquery",
+                        MissReason.CLEARED_SUBQUERY.remedy()));
     }
 
     @Test
@@ -312,14 +318,17 @@ class CacheReportTest {
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith(Price.class.getName() + ": hits 1,"),
                         line -> assertThat(line)
-                                .isEqualTo("Not looked up so far: default-query-results-region, %s, %s", Charge.class.getName(), Invoice.class.getName()));
+                                .isEqualTo(
+                                        "Not looked up so far: default-query-results-region, %s, %s",
+                                        Charge.class.getName(), Invoice.class.getName()));
         assertThat(CacheReport.of(app).roles()).hasSize(4);
     }
 
     @Test
     @Tag("each-version")
     void aCollectionThatHibernateNeverAsksForSaysSo() {
-        SessionFactory app = database.open(Map.of("hibernate.cache.region.factory_class", "concord"), Cart.class, Line.class);
+        SessionFactory app =
+                database.open(Map.of("hibernate.cache.region.factory_class", "concord"), Cart.class, Line.class);
         factories.push(app);
         String lines = Cart.class.getName() + ".lines";
         assertThat(CacheReport.of(app).toString().lines())
@@ -327,7 +336,8 @@ class CacheReportTest {
 
         try (Session session = app.withOptions().tenantIdentifier((Object) "a").openSession()) {
             session.beginTransaction();
-            session.createNativeMutationQuery("insert into Cart (id) values (1)").executeUpdate();
+            session.createNativeMutationQuery("insert into Cart (id) values (1)")
+                    .executeUpdate();
             session.getTransaction().commit();
             Cart cart = session.find(Cart.class, 1L);
             assertThat(cart.lines).isEmpty();
@@ -343,12 +353,16 @@ class CacheReportTest {
     @BasicRoles
     void aQueryResultCanExpireBeforeItsFirstHit(StoreRole node) {
         SessionFactory app = open(node, Map.of("amounts.time-to-live", "1ms"));
-        await().pollInSameThread().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-            app.inTransaction(session -> session.createSelectionQuery("select amount from Price", Integer.class)
-                    .setCacheable(true)
-                    .setCacheRegion("amounts")
-                    .list());
-            assertThat(CacheReport.of(app).role("amounts").orElseThrow().remedy()).contains(MissReason.EXPIRED.remedy());
-        });
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> {
+                    app.inTransaction(session -> session.createSelectionQuery("select amount from Price", Integer.class)
+                            .setCacheable(true)
+                            .setCacheRegion("amounts")
+                            .list());
+                    assertThat(CacheReport.of(app).role("amounts").orElseThrow().remedy())
+                            .contains(MissReason.EXPIRED.remedy());
+                });
     }
 }

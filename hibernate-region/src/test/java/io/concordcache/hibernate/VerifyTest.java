@@ -390,7 +390,8 @@ class VerifyTest {
                 List.<Function<Session, ?>>of(VerifyTest::name, query("select name from Item"))) {
             open(local, Map.of(PREFIX + "on-wrong-hit", "throw"));
             warm(read);
-            assertThat(read(afterJdbc("update VersionedItem set name = 'own'", read))).contains("tea");
+            assertThat(read(afterJdbc("update VersionedItem set name = 'own'", read)))
+                    .contains("tea");
             assertThatThrownBy(() -> read(afterJdbc("update Item set name = 'own'", read)))
                     .isInstanceOf(CacheException.class)
                     .hasMessageContaining("This transaction has used JDBC");
@@ -452,7 +453,8 @@ class VerifyTest {
     @Test
     void whatCannotBeComparedComesFromTheDatabaseAndIsNamed() {
         open(local, Map.of());
-        assertThat(read(afterJdbc("update Item set name = 'own'", VerifyTest::name))).isEqualTo("own");
+        assertThat(read(afterJdbc("update Item set name = 'own'", VerifyTest::name)))
+                .isEqualTo("own");
         factory.inTransaction(session -> {
             session.setProperty("jakarta.persistence.cache.storeMode", CacheStoreMode.BYPASS);
             assertThat(name(session)).isEqualTo("own");

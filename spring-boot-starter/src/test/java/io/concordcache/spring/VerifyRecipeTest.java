@@ -21,7 +21,9 @@ class VerifyRecipeTest {
     void anUpdateByJdbcAndAFindInOneTransactionFailWithAColdCacheAndAWarmOne() {
         Customers.application()
                 .withPropertyValues(
-                        Customers.NO_READ_TIMEOUT, "concord.hibernate.verify=100%", "concord.hibernate.on-wrong-hit=throw")
+                        Customers.NO_READ_TIMEOUT,
+                        "concord.hibernate.verify=100%",
+                        "concord.hibernate.on-wrong-hit=throw")
                 .run(context -> {
                     EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
                     DataSource database = context.getBean(DataSource.class);

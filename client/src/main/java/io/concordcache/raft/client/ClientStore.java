@@ -161,12 +161,12 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
         }
 
         @Override
-    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
-        return absences.causeOf(prefix, key);
-    }
+        public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+            return absences.causeOf(prefix, key);
+        }
 
-    @Override
-    public boolean isLocal(Bytes key) {
+        @Override
+        public boolean isLocal(Bytes key) {
             return false;
         }
 

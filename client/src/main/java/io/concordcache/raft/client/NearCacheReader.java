@@ -69,7 +69,8 @@ final class NearCacheReader implements EntryReader {
             ClientCounters counters,
             Duration operationTimeout) {
         AbsenceSampler absenceSampler(long cacheId) {
-            return new AbsenceSampler(key -> channels.call(servers.current(), new Request.AbsenceCause(cacheId, key), operationTimeout));
+            return new AbsenceSampler(
+                    key -> channels.call(servers.current(), new Request.AbsenceCause(cacheId, key), operationTimeout));
         }
     }
 

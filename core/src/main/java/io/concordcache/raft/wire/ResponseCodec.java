@@ -406,7 +406,9 @@ public final class ResponseCodec {
                     return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
                 });
             case USAGE -> new Response.Usage(UsageCodec.readUsage(in));
-            case ABSENCE_CAUSE -> new Response.AbsenceCause(FieldCodec.readOptional(in, from -> EnumCodec.read(from, Change.Kind.values(), "change")));
+            case ABSENCE_CAUSE ->
+                new Response.AbsenceCause(
+                        FieldCodec.readOptional(in, from -> EnumCodec.read(from, Change.Kind.values(), "change")));
             case READINESS -> new Response.Readiness(in.readByte() != 0);
             case RELEASES -> readReleases(in);
             case ACTIVITY -> ActivityCodec.read(in);

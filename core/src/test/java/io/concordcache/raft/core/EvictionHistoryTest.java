@@ -12,7 +12,8 @@ class EvictionHistoryTest {
     private final long region = client.create(CacheDefinition.named(CacheDefinition.nameOfRegion("r")));
 
     private long put(long cache) {
-        return client.write(cache, "k", Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE)).afterVersion();
+        return client.write(cache, "k", Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE))
+                .afterVersion();
     }
 
     private void putAndEvict(long cache) {

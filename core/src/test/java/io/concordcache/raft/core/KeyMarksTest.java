@@ -39,7 +39,13 @@ class KeyMarksTest {
         IntStream.range(0, 300_000).forEach(id -> marks.put(key(id), 1));
 
         assertThat(marks.hasForgotten()).isTrue();
-        assertThat(IntStream.range(299_000, 300_000).filter(id -> marks.get(key(id)) == 1).count()).isGreaterThan(950);
-        assertThat(IntStream.range(300_000, 310_000).filter(id -> marks.get(key(id)) == 1).count()).isLessThan(100);
+        assertThat(IntStream.range(299_000, 300_000)
+                        .filter(id -> marks.get(key(id)) == 1)
+                        .count())
+                .isGreaterThan(950);
+        assertThat(IntStream.range(300_000, 310_000)
+                        .filter(id -> marks.get(key(id)) == 1)
+                        .count())
+                .isLessThan(100);
     }
 }

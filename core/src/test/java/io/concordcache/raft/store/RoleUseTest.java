@@ -34,7 +34,8 @@ class RoleUseTest {
 
     @Test
     void theMostFrequentCauseGetsTheRemedy() {
-        assertThat(use(0, Map.of("absent", 100L, "evicted", 30L, "expired", 40L)).remedy())
+        assertThat(use(0, Map.of("absent", 100L, "evicted", 30L, "expired", 40L))
+                        .remedy())
                 .contains(MissReason.EXPIRED.remedy());
     }
 

@@ -19,8 +19,9 @@ public final class CollectionListenerAdapter extends DefaultInitializeCollection
     private final Consumer<InitializeCollectionEvent> before;
     private final Consumer<InitializeCollectionEvent> onMissingRow;
 
-    private CollectionListenerAdapter(Consumer<InitializeCollectionEvent> before, Consumer<InitializeCollectionEvent> onMissingRow) {
- this.before = before;
+    private CollectionListenerAdapter(
+            Consumer<InitializeCollectionEvent> before, Consumer<InitializeCollectionEvent> onMissingRow) {
+        this.before = before;
         this.onMissingRow = onMissingRow;
     }
 
@@ -29,7 +30,10 @@ public final class CollectionListenerAdapter extends DefaultInitializeCollection
      *
      * @param onMissingRow is told of a collection that fails because it refers to a row that does not exist
      */
-    public static void install(SessionFactoryImplementor factory, Consumer<InitializeCollectionEvent> before, Consumer<InitializeCollectionEvent> onMissingRow) {
+    public static void install(
+            SessionFactoryImplementor factory,
+            Consumer<InitializeCollectionEvent> before,
+            Consumer<InitializeCollectionEvent> onMissingRow) {
         EventListenerGroup<InitializeCollectionEventListener> group = factory.getServiceRegistry()
                 .requireService(EventListenerRegistry.class)
                 .getEventListenerGroup(EventType.INIT_COLLECTION);

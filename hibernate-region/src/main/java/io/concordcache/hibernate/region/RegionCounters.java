@@ -88,8 +88,7 @@ public final class RegionCounters implements AutoCloseable {
     }
 
     /** Publishes the counts in the store's metrics, unless they are already published. */
-    public synchronized void register(
-            CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
+    public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
         if (registration == null) {
             CacheStore.Subscription ofRegion = store.countUse(
                     cacheName,

@@ -122,7 +122,9 @@ public final class RegionReader implements RemovalSource {
     /** A client spends no request on a key that is new to it. */
     @Override
     public MissReason absenceCause(Bytes prefix, Bytes key, boolean mayHaveSeenIt) {
-        Change.Kind cause = isMember || (mayHaveSeenIt && !store.isSlow()) ? store.read(region, () -> reader.absenceCause(prefix, key)) : null;
+        Change.Kind cause = isMember || (mayHaveSeenIt && !store.isSlow())
+                ? store.read(region, () -> reader.absenceCause(prefix, key))
+                : null;
         if (cause == null) {
             return MissReason.ABSENT;
         }

@@ -131,7 +131,9 @@ public final class RoleCounters {
         Map<String, Long> byLabel = new TreeMap<>();
         long left = use.hits() - use.verifiedHits();
         for (UnverifiedReason reason : UnverifiedReason.values()) {
-            long count = reason == UnverifiedReason.INCONCLUSIVE ? left : Math.min(left, unverified.getOrDefault(reason, 0L));
+            long count = reason == UnverifiedReason.INCONCLUSIVE
+                    ? left
+                    : Math.min(left, unverified.getOrDefault(reason, 0L));
             if (count > 0) {
                 byLabel.put(reason.label(), count);
                 left -= count;

@@ -66,7 +66,8 @@ public final class HitVerifier implements HitSampler {
             return false; // no answer depends on this hit
         }
         if (!offersPlainLoads(session)) {
-            return skip(hit, session.getCacheMode().isPutEnabled() ? UnverifiedReason.FILTER : UnverifiedReason.CACHE_MODE);
+            return skip(
+                    hit, session.getCacheMode().isPutEnabled() ? UnverifiedReason.FILTER : UnverifiedReason.CACHE_MODE);
         }
         Sample sample = settings.isTrial() || !Callers.isTransienceCheck()
                 ? take(session, hit, new Sample.State(role, key, session.getTenantIdentifier()))
@@ -118,7 +119,9 @@ public final class HitVerifier implements HitSampler {
     private @Nullable Sample take(SharedSessionContractImplementor session, Hit hit, Sample.Subject subject) {
         TransactionSync transaction = TransactionSync.of(session);
         if (!allowsComparison(transaction)) {
-            hit.counters().unverifiedHit(transaction.mayReadOwnChanges() ? UnverifiedReason.OWN_WRITE : UnverifiedReason.SNAPSHOT);
+            hit.counters()
+                    .unverifiedHit(
+                            transaction.mayReadOwnChanges() ? UnverifiedReason.OWN_WRITE : UnverifiedReason.SNAPSHOT);
             return null;
         }
         Sample sample = read(transaction, hit, subject, transaction.view()::showsLatestCommits);
@@ -203,7 +206,8 @@ public final class HitVerifier implements HitSampler {
                 || !context.freshness().allows(role, session.getTenantIdentifierValue() != null)) {
             return null;
         }
-        Sample sample = read(transaction, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
+        Sample sample =
+                read(transaction, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
         if (sample == null || !sample.isShownTo(transaction)) {
             return null;
         }
@@ -291,7 +295,10 @@ public final class HitVerifier implements HitSampler {
         // No poll would confirm a change that is rolled back.
         return reporter.isWatched(sample)
                 ? Finding.UNKNOWN
-                : new Finding(Match.DIFFERENT, finding.difference() + ". This transaction has used JDBC, and must evict what that has changed before it reads");
+                : new Finding(
+                        Match.DIFFERENT,
+                        finding.difference()
+                                + ". This transaction has used JDBC, and must evict what that has changed before it reads");
     }
 
     /** Follows a statement that has succeeded. */

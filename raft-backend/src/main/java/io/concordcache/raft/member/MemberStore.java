@@ -453,12 +453,12 @@ public final class MemberStore implements InstrumentedStore {
         }
 
         @Override
-    public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
-        return now().absenceCause(prefix, key);
-    }
+        public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
+            return now().absenceCause(prefix, key);
+        }
 
-    @Override
-    public long clears(Bytes prefix) {
+        @Override
+        public long clears(Bytes prefix) {
             return now().clears(prefix);
         }
 

@@ -118,7 +118,9 @@ class OutageIT {
                 assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
 
                 MemberStore second = cluster.startMember(cluster.members().get(1));
-                await().atMost(PATIENCE).ignoreExceptions().until(() -> second.execute(put(cache)).held());
+                await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> second.execute(put(cache)).held());
                 await().atMost(PATIENCE).until(() -> changes.size() > 1);
             }
         }

@@ -100,7 +100,7 @@ public final class MemberReader implements EntryReader {
     @Override
     public Change.@Nullable Kind absenceCause(Bytes prefix, Bytes key) {
         Source now = source(replica.stateMachine().state());
- return now == null ? null : now.reader.absenceCause(key);
+        return now == null ? null : now.reader.absenceCause(key);
     }
 
     @Override

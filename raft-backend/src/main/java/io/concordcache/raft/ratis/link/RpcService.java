@@ -143,7 +143,7 @@ public final class RpcService {
                     || request instanceof Request.ReadUnderLease
                     || request instanceof Request.ConditionalRead
                     || request instanceof Request.AbsenceCause
-|| request instanceof Request.CachesProbe;
+                    || request instanceof Request.CachesProbe;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {
