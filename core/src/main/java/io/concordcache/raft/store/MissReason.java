@@ -10,60 +10,74 @@ public enum MissReason {
     ABSENT,
     EVICTED(
             "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full."),
-    EXPIRED("Entries expired and were needed again. Raise the region's time-to-live, or remove it."),
-    LOCKED(Threshold.DOMINANT, "Most rows were read while they were being written. Do not cache them."),
+    EXPIRED("Entries expired and were needed again. Raise the region's time-to-live."),
+    LOCKED(
+            Threshold.DOMINANT,
+            "Most rows were written while another transaction read them. If that continues, do not cache them."),
     OUTDATED(
             Threshold.DOMINANT,
-            "Writes to their tables outdate most results. Cache only queries on tables that rarely change."),
+            "Writes to their tables outdated most results. If that continues, cache only queries on tables that rarely change."),
     OTHER_MAPPING(
-            "Instances with another mapping, database or namespace share the region, or its values cannot be decoded. Finish the deployment, or set hibernate.cache.region_prefix."),
-    STORE_SLOW("The store did not answer in time. Check its load and the network, or raise read-timeout."),
-    STORE_UNAVAILABLE("The store could not be read. Check its health and the application's log."),
-    CLEARED(
-            "The role was cleared, probably by another instance or an operator. The report of that instance names the cause."),
+            "Entries were from another mapping, namespace or database, or could not be decoded. If that continues, finish the deployment, or follow the warning in the log."),
+    STORE_SLOW("The store did not answer in time. If that continues, reduce its latency, or raise read-timeout."),
+    STORE_UNAVAILABLE(
+            "The store could not be read. If that continues, restore its health and this instance's access to it."),
+    /** By another instance or an operator, for an unknown cause. */
+    CLEARED,
     CLEARED_BULK_STATEMENT(
-            "Bulk or native statements clear the role. Change entities instead, and declare the tables of native statements."),
+            "Bulk or native statements clear all entries. To write a few rows, change their entities instead. Declare the tables of native statements."),
     CLEARED_SUBQUERY(
-            "Writes to a table that a subquery or @Synchronize reads clear the role. Use a formula on one table, or store the result in a column."),
+            "Writes to a table that a subquery or @Synchronize reads clear all entries. Use a formula on one table and a plain key, as in 'from child c where c.parent_id = id', or store the result in a column."),
     CLEARED_CASCADE(
-            "Cascades in the database clear the role. Map and cache the child table, or let Hibernate cascade."),
+            "Cascades in the database clear all entries. Replace ON DELETE CASCADE with Hibernate's cascade, or follow the warning in the log."),
     CLEARED_AMBIGUOUS_ID(
-            "Writes clear the role, because its keys have several spellings. Use an integer, a UUID or a case-sensitive collation."),
+            "Writes clear all entries, because their keys have several spellings. Use an integer, a UUID, or text with a case-sensitive collation."),
     CLEARED_SHARED_BY_TENANTS(
             Threshold.DOMINANT,
-            "Writes to a table that all tenants share clear the role. If that is frequent, do not cache it."),
+            "Writes to a table that all tenants share clear most entries before they are used. Do not cache this entity or collection."),
     CLEARED_UNKNOWN_KEY(
-            "Writes clear the role, because no plain columns lead to its key. Join by identifiers, without formulas or custom SQL."),
+            "Writes clear all entries, because the affected keys cannot be determined. If a mapping or a missing privilege is the cause, follow the warning in the log."),
     CLEARED_ISOLATION(
-            "Writes clear the role, because a select of its keys would take locks or fix the snapshot. Load entities before you change them, or use READ COMMITTED with MVCC."),
+            "Writes clear all entries, because a select of their keys could take locks or fix the snapshot. Load entities before you remove them. If the database has MVCC, use READ COMMITTED where it suffices."),
     CLEARED_MISSING_INDEX(
-            "Writes clear the role, because a select of its keys would scan a large table. Create the index that the log names."),
-    CLEARED_TOO_MANY_ROWS("Transactions that affect many rows clear the role. Write fewer rows in each."),
-    CLEARED_PLAIN_SQL("Changes by plain SQL clear the role. Change fewer rows at a time, or write through Hibernate."),
-    CLEARED_EVICTION("The application evicts the whole role. Evict single entries instead."),
-    CLEARED_OUTAGE("The role was cleared after an outage. Check the store's health."),
-    CLEARED_FEATURE_LEVEL("Writes clear the role at the store's feature level. Run 'concord upgrade finalize'."),
+            "Writes clear all entries, because a select of their keys would scan a large table. Create the index that the log names."),
+    CLEARED_TOO_MANY_ROWS("Transactions that affect many rows clear all entries. Write fewer rows in each."),
+    CLEARED_PLAIN_SQL(
+            Threshold.DOMINANT,
+            "Changes to a table that sql-changes watches clear most entries before they are used. Do not cache this entity or collection."),
+    CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes outside Hibernate."),
+    /** The outage is over by then. */
+    CLEARED_OUTAGE,
+    CLEARED_FEATURE_LEVEL(
+            "Writes clear all entries at the store's feature level. Once all nodes are upgraded, run 'concord upgrade finalize'."),
     BYPASSED_INVALIDATE_ONLY(
-            "This instance only invalidates. Switch invalidate-only off once all instances use Concord."),
+            "This instance only invalidates. Switch invalidate-only off once all instances use Concord with the same mapping."),
     BYPASSED_MAPPING(
-            "The mapping or query cannot be cached, or the database is not identified yet. See the warnings in the log."),
-    BYPASSED_VISIBILITY("Sessions may see different rows, as with row-level security. See the warnings in the log."),
+            "The mapping or query cannot be cached, or the database was not identified. If that continues, follow the warning in the log."),
+    BYPASSED_VISIBILITY(
+            "Sessions may see different rows, as with row-level security. If that continues, follow the warning in the log."),
     BYPASSED_KEY("The identifier has no reliable cache key. Use a Serializable one, spelled as in the database."),
     BYPASSED_SESSION(
-            "Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for frequent reads."),
+            "Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for the reads that need none of these."),
     BYPASSED_FILTER("An enabled filter applies to these loads. Enable it only where it is needed."),
     BYPASSED_AUTO_FILTER(
             Threshold.ANY,
             "Hibernate never asks the cache for this collection, because @TenantId or an auto-enabled filter applies to it. Remove its @Cache, and read the elements with a cacheable query."),
-    BYPASSED_OWN_WRITE("Transactions read what they change. Move frequent reads out of the writing transactions."),
+    /** The same read after the commit would often miss too. */
+    BYPASSED_OWN_WRITE,
     BYPASSED_ISOLATION(
-            "The transaction's isolation level forbids the hit. Use READ COMMITTED or shorter transactions."),
-    BYPASSED_SQL_CHANGES("Changes by plain SQL may not have been applied. Check the triggers and the polling lag."),
-    BYPASSED_OUTBOX_LEASE("The outbox lease had expired. The application's log names the cause."),
-    BYPASSED_FETCH_PLAN("An entity graph or fetch profile needs more than is cached. Cache all that it fetches."),
-    BYPASSED_COST("A hit would cost more SQL than a miss. Cache the eager associations, or make them lazy."),
-    BYPASSED_UNSAFE_HIT(
-            "Hibernate would mishandle a hit for this kind of load. Prefer plain loads and lazy associations."),
+            "The transaction's isolation level forbids the hit. Use READ COMMITTED where it suffices, if the database has it."),
+    BYPASSED_SQL_CHANGES(
+            "Changes by plain SQL were not recorded, or not applied in time. If that continues, fix the cause that the log names."),
+    BYPASSED_OUTBOX_LEASE("The outbox lease had expired. If that continues, fix the cause that the log names."),
+    /** A part of the entity graph or fetch profile has no entry now, or hits cannot reproduce it. */
+    BYPASSED_FETCH_PLAN,
+    /** A hit would cost more SQL than a miss, as when the elements of a collection have no entries now. */
+    BYPASSED_COST,
+    BYPASSED_UNCACHED_ASSOCIATION(
+            "A hit would need SQL for associated data that is not cacheable. Also cache the elements, the eager associations, and what an entity graph fetches."),
+    /** Hibernate would mishandle a hit. The causes have no remedy in common, and some cost no SQL. */
+    BYPASSED_UNSAFE_HIT,
     BYPASSED_EXCLUDED_TABLE(
             "The queries read a table that is excluded from the query cache. Do not mark them cacheable.");
 

@@ -120,7 +120,7 @@ public final class ClearReport {
                     role,
                     ClearCause.SUBQUERY,
                     write + " by a subquery or @Synchronize",
-                    "Use a formula on one table, as in 'from child c where c.parent_id = id', or store the result in a column");
+                    "Use a formula on one table and a plain key, as in 'from child c where c.parent_id = id', or store the result in a column");
         } else if (keys == null
                 || mapping.keyShape(role) == null
                 || !mapping.table(dependency.table()).storesAsBound(keys.columns())) {
@@ -136,7 +136,7 @@ public final class ClearReport {
                     role,
                     ClearCause.SHARED_BY_TENANTS,
                     write + ", which all tenants share",
-                    "If that is frequent, do not cache the role");
+                    "If that is frequent, do not cache this entity or collection");
         } else if (keys.referrers() != null && !isSelectable(keys.referrers().table(), schema)) {
             addUnselectable(role, write, keys.referrers().table());
         }
@@ -176,7 +176,7 @@ public final class ClearReport {
                             reader.role(),
                             ClearCause.CASCADE,
                             write,
-                            "Map and cache that table with its foreign key (with on-unavailable=fail, and without sql-changes), or let Hibernate cascade instead");
+                            "Map and cache that table with its foreign key (with on-unavailable=fail, and without sql-changes), or replace the database's cascade with Hibernate's");
                 } else if (!isSelectable(child, schema)) {
                     addUnselectable(reader.role(), write, child);
                 } else if (mapping.isPerTenant(reader.role())
@@ -185,7 +185,7 @@ public final class ClearReport {
                             reader.role(),
                             ClearCause.SHARED_BY_TENANTS,
                             write + " for all tenants",
-                            "If that is frequent, do not cache the role");
+                            "If that is frequent, do not cache this entity or collection");
                 }
             }
         }
