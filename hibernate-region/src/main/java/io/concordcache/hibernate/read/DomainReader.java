@@ -50,10 +50,10 @@ public final class DomainReader {
             role.counters().miss(reason, key.bytes());
             return null;
         }
-        boolean isHit =
-                starting == null ? isWorthServing(role, session, key, value) : starting.collect(role, key, value);
-        if (!isHit) {
-            role.counters().miss(starting == null ? MissReason.BYPASSED_COST : MissReason.BYPASSED_FETCH_PLAN);
+        MissReason refusal =
+                starting == null ? checkCost(role, session, key, value) : starting.collect(role, key, value);
+        if (refusal != null) {
+            role.counters().miss(refusal);
             return null;
         }
         if (isNaturalId(key) && region.context().isTrial() && Callers.isNaturalIdOffer()) {
@@ -184,14 +184,14 @@ public final class DomainReader {
         walk.finish();
     }
 
-    /** Prefetches what the value refers to, and returns whether a hit costs no more statements than a miss. */
-    private static boolean isWorthServing(
+    /** Prefetches what the value refers to, and returns null if a hit costs no more statements than a miss. */
+    private static @Nullable MissReason checkCost(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
         if (!role.references().hasEager() && !References.hasSubselects(session, key.entity())) {
-            return true;
+            return null;
         }
         if (TransactionSync.of(session).reads().takeWalked(key.bytes())) {
-            return true;
+            return null;
         }
         ReferenceWalk walk =
                 ReferenceWalk.ofHit(session, role.region().context().keys());
@@ -204,8 +204,9 @@ public final class DomainReader {
             walk.rememberIfComplete();
         }
         EntityPersister entity = key.entity();
-        return walk.isFree()
+        boolean isWorthServing = walk.isFree()
                 || (statements <= 1 && new PendingLoads(session, key).isAlone())
                 || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
+        return isWorthServing ? null : walk.missReason(MissReason.BYPASSED_COST);
     }
 }

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.FetchPlans;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.store.MissReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -140,8 +141,9 @@ public final class PlannedFind implements SessionReads.Find {
         return isRoot;
     }
 
-    /** Reads the rest of the plan, given the value of the entity to find. Returns whether the find is a hit. */
-    boolean collect(CachedRole role, RegionKey key, Object value) {
+    /** Reads the rest of the plan, given the value of the entity to find. Returns null if the find is a hit. */
+    @Nullable
+    MissReason collect(CachedRole role, RegionKey key, Object value) {
         EntityPersister entity = Objects.requireNonNull(key.entity());
         CacheEntry entry = (CacheEntry) entity.getCacheEntryStructure().destructure(value, session.getFactory());
         FetchTree tree = entity.isSubclassEntityName(entry.getSubclass())
@@ -149,15 +151,17 @@ public final class PlannedFind implements SessionReads.Find {
                         session, entity, role.region().context().mapping())
                 : null;
         if (tree == null) {
-            return false;
+            return MissReason.BYPASSED_FETCH_PLAN;
         }
         plan = tree;
-        values = ReferenceWalk.collect(session, role, key, value, tree);
-        if (values != null) {
-            // Defers eager collections. A set must not get an element that is still being assembled.
-            session.getPersistenceContextInternal().beforeLoad();
+        ReferenceWalk walk = ReferenceWalk.collect(session, role, key, value, tree);
+        values = walk.plannedValues();
+        if (values == null) {
+            return walk.missReason(MissReason.BYPASSED_FETCH_PLAN);
         }
-        return values != null;
+        // Defers eager collections. A set must not get an element that is still being assembled.
+        session.getPersistenceContextInternal().beforeLoad();
+        return null;
     }
 
     /** Turns the hit that has just been collected into a miss. */

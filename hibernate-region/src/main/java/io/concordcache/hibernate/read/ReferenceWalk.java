@@ -10,6 +10,7 @@ import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,6 +88,9 @@ final class ReferenceWalk {
 
     private int statements;
 
+    /** Whether one of the statements is for an entity or collection that is not mapped as cacheable. */
+    private boolean needsUncached;
+
     private ReferenceWalk(
             SharedSessionContractImplementor session,
             KeyCodec keys,
@@ -113,8 +117,8 @@ final class ReferenceWalk {
         return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.READ_ALONE);
     }
 
-    /** Reads all that a fetch plan loads with an entity. Returns null if any of it needs SQL. */
-    static @Nullable PlannedValues collect(
+    /** Reads all that a fetch plan loads with an entity. Returns the finished walk. */
+    static ReferenceWalk collect(
             SharedSessionContractImplementor session, CachedRole role, RegionKey key, Object value, FetchTree plan) {
         KeyCodec keys = role.region().context().keys();
         ReferenceWalk walk = new ReferenceWalk(session, keys, 0, RegionReads.Prefetch.READ_ALONE);
@@ -127,7 +131,19 @@ final class ReferenceWalk {
                 false,
                 session,
                 walk::add);
-        return walk.finish() == 0 ? walk.planned : null;
+        var unused = walk.finish();
+        return walk;
+    }
+
+    /** Returns the values that were {@linkplain #collect collected}, or null if any of them needs SQL. */
+    @Nullable
+    PlannedValues plannedValues() {
+        return statements == 0 ? planned : null;
+    }
+
+    /** Returns the reason for refusing the hit, which is the given one unless data that is not cacheable has added to its cost. */
+    MissReason missReason(MissReason general) {
+        return needsUncached ? MissReason.BYPASSED_UNCACHED_ASSOCIATION : general;
     }
 
     /** Starts at a value that has been read. */
@@ -158,14 +174,15 @@ final class ReferenceWalk {
             boolean isFiltered = session.getLoadQueryInfluencers().hasEnabledFilters()
                     && collection.isAffectedByEnabledFilters(session);
             if (!collection.hasCache() || isFiltered) {
-                addUncached(reference, collection.getRole(), id, owner);
+                boolean costsSql = addUncached(reference, collection.getRole(), id, owner);
+                needsUncached |= costsSql && !isFiltered;
             } else if (collection.getCacheAccessStrategy() instanceof CachedRole role) {
                 addCached(new Target(
                         reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()), owner));
             }
         } else if (!reference.fetches().isEmpty() || !isInSession(entity, id)) {
             if (!entity.canReadFromCache()) {
-                addUncached(reference, entity.getRootEntityName(), id, owner);
+                needsUncached |= addUncached(reference, entity.getRootEntityName(), id, owner);
             } else if (entity.getCacheAccessStrategy() instanceof CachedRole role) {
                 addCached(new Target(
                         reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()), owner));
@@ -173,10 +190,13 @@ final class ReferenceWalk {
         }
     }
 
-    private void addUncached(Reference reference, String role, Object id, @Nullable Target owner) {
+    /** Returns whether that has added a statement. */
+    private boolean addUncached(Reference reference, String role, Object id, @Nullable Target owner) {
+        int before = statements;
         if (visited.add(List.of(role, id))) {
             count(1, reference, owner);
         }
+        return statements > before;
     }
 
     private void addCached(Target target) {
