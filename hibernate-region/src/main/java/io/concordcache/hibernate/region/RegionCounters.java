@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.MissReason;
@@ -39,9 +38,8 @@ public final class RegionCounters implements AutoCloseable {
         withRoleOf(key, role -> role.onCached(key));
     }
 
-    void onLoadOutcome(Bytes key, Outcome outcome) {
-        // An outcome without a timestamp is that of a load which this node has dropped before its own write.
-        withRoleOf(key, role -> role.onLoadOutcome(key, !outcome.held() && outcome.afterVersion() != 0));
+    void onLoadOutcome(Bytes key, boolean hasMetWriter) {
+        withRoleOf(key, role -> role.onLoadOutcome(key, hasMetWriter));
     }
 
     private void withRoleOf(Bytes key, Consumer<RoleCounters> action) {

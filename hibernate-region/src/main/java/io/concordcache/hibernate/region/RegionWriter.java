@@ -126,7 +126,7 @@ public final class RegionWriter {
         CompletableFuture<List<Outcome>> queued = store.loads()
                 .add(region, load, transaction.view().nextLoad(load.began()))
                 .thenCompose(outcomes -> {
-                    counters.onLoadOutcome(key, outcomes.get(0));
+                    counters.onLoadOutcome(key, hasMetWriter(load, lagMillis, outcomes.get(0)));
                     monitor(load.began(), lagMillis, outcomes.get(0));
                     CompletableFuture<Void> next = followUp.apply(outcomes.get(0));
                     return next == null
@@ -144,6 +144,16 @@ public final class RegionWriter {
     }
 
     /** Ignores the loads that met a lock, that this node has dropped, or that READ UNCOMMITTED forbids, which has its own warning. */
+    /**
+     * A backdated load, as from a replica, is also refused without a concurrent write. An outcome without a timestamp is that of a load
+     * which this node has dropped before its own write.
+     */
+    private static boolean hasMetWriter(Command.PutFromLoad load, long lagMillis, Outcome outcome) {
+        boolean isBackdated = lagMillis > 0 || load.began() == Stamp.ZERO;
+        return outcome.afterVersion() != 0
+                && (isBackdated ? outcome.status() == Outcome.Status.LOCKED : !outcome.held());
+    }
+
     private void monitor(long began, long lagMillis, Outcome outcome) {
         if (outcome.held()) {
             refusals.onStored();
