@@ -147,7 +147,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (transaction.view().isAboutToChange(handle(), key)) {
             return MissReason.LOCKED;
         }
-        return context().freshness().allows(role, key, session) ? null : MissReason.BYPASSED_SQL_CHANGES;
+        return context().freshness().bypassReason(role, key, session);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -74,17 +75,25 @@ public final class FreshnessGate {
                 : ((watched.hasTenants || !keyHasTenant) && isFresh(role)) || !watched.readers.contains(role);
     }
 
-    /** Must be called before the store is read. May run statements in the session's transaction. */
-    public boolean allows(Role role, Bytes key, SharedSessionContractImplementor session) {
+    /** Returns null if a hit is allowed. Must be called before the store is read. May run statements in the session's transaction. */
+    public @Nullable MissReason bypassReason(Role role, Bytes key, SharedSessionContractImplementor session) {
         OwnChanges own = ownChanges(role, session);
         // In this order, because this node's commits are remembered only for the bound.
-        return (own == null || own.allowsHit(role, key)) && allows(role, session.getTenantIdentifierValue() != null);
+        return reasonOf(
+                own == null || own.allowsHit(role, key), allows(role, session.getTenantIdentifierValue() != null));
     }
 
-    /** Must be called before the store is read. May run a statement in the session's transaction. */
-    public boolean allowsSpace(String space, SharedSessionContractImplementor session) {
+    /** Returns null if a hit is allowed. Must be called before the store is read. May run a statement in the session's transaction. */
+    public @Nullable MissReason bypassReasonOfSpace(String space, SharedSessionContractImplementor session) {
         OwnChanges own = ownChanges(space, session);
-        return (own == null || own.allowsHit(space, null)) && allowsSpace(space);
+        return reasonOf(own == null || own.allowsHit(space, null), allowsSpace(space));
+    }
+
+    private static @Nullable MissReason reasonOf(boolean ownChangesAllow, boolean pollsAllow) {
+        if (!pollsAllow) {
+            return MissReason.BYPASSED_SQL_CHANGES;
+        }
+        return ownChangesAllow ? null : MissReason.BYPASSED_OWN_WRITE;
     }
 
     /** Returns false if what the session has just loaded may show its own plain SQL. */

@@ -66,8 +66,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)) {
             return unknown(transaction, MissReason.LOCKED);
         }
-        if (!context().freshness().allowsSpace(String.valueOf(key), session)) {
-            return unknown(transaction, MissReason.BYPASSED_SQL_CHANGES);
+        MissReason bypass = context().freshness().bypassReasonOfSpace(String.valueOf(key), session);
+        if (bypass != null) {
+            return unknown(transaction, bypass);
         }
         boolean isLocal = prepareRead(space);
         if (writer().isOverdue(space)) {
