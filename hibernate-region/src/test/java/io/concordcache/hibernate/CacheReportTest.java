@@ -37,6 +37,8 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.Filter;
+import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.TenantId;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -80,11 +82,13 @@ class CacheReportTest {
     }
 
     @Entity(name = "Cart")
+    @FilterDef(name = "visible", autoEnabled = true)
     static class Cart {
         @Id
         long id;
 
         @OneToMany
+        @Filter(name = "visible", condition = "1 = 1")
         @Cache(usage = READ_WRITE)
         List<Line> lines = new ArrayList<>();
 

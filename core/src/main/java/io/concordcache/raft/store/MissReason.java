@@ -84,19 +84,13 @@ public enum MissReason {
     /** The loss that justifies a remedy. */
     private enum Threshold {
         /** For a mapping that rules out every hit. */
-        ANY(1, 0),
-        SUBSTANTIAL(20, 10),
+        ANY,
+        SUBSTANTIAL,
         /** For the advice to stop caching, which also gives up the hits. */
-        DOMINANT(20, 80);
-
-        private final int misses;
-        private final int percentOfLookups;
-
-        Threshold(int misses, int percentOfLookups) {
-            this.misses = misses;
-            this.percentOfLookups = percentOfLookups;
-        }
+        DOMINANT
     }
+
+    private static final int MIN_MISSES = 20;
 
     private final Threshold threshold;
     private final @Nullable String remedy;
@@ -132,10 +126,14 @@ public enum MissReason {
         return remedy;
     }
 
-    /** Returns whether so many misses for this reason, among all lookups of a role, justify its remedy. */
-    boolean deservesRemedy(long misses, long lookups) {
+    /** Returns whether so many misses for this reason justify its remedy, given the hits and all lookups of a role. */
+    boolean deservesRemedy(long misses, long hits, long lookups) {
+        double share = (double) misses / lookups;
         return remedy != null
-                && misses >= threshold.misses
-                && 100.0 * misses >= (double) threshold.percentOfLookups * lookups;
+                && switch (threshold) {
+                    case ANY -> hits == 0;
+                    case SUBSTANTIAL -> misses >= MIN_MISSES && share >= 0.1;
+                    case DOMINANT -> misses >= MIN_MISSES && share >= 0.5 && misses / 4 >= hits;
+                };
     }
 }

@@ -40,13 +40,16 @@ public record RoleUse(
     public Optional<String> remedy() {
         if (wrongHits > 0) {
             return Optional.of(
-                    "Entries differed from the database. Look for a writer that bypasses this cache, such as plain SQL; evict after it, or set hibernate.cache.concord.sql-changes.");
+                    "Entries differed from the database. Look for a writer that bypasses this cache, such as plain SQL; evict after it, or on PostgreSQL set hibernate.cache.concord.sql-changes.");
         }
         long lookups = RegionUse.sum(hits, totalMisses());
+        // Keeping query results for longer does not help if writes outdate most of them.
+        boolean areEntriesUsable = hits >= misses.getOrDefault(MissReason.OUTDATED.label(), 0L);
         return misses.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .flatMap(each -> Stream.ofNullable(MissReason.ofLabel(each.getKey()))
-                        .filter(reason -> reason.deservesRemedy(each.getValue(), lookups)))
+                        .filter(reason -> reason.deservesRemedy(each.getValue(), hits, lookups)))
+                .filter(reason -> areEntriesUsable || (reason != MissReason.EVICTED && reason != MissReason.EXPIRED))
                 .findFirst()
                 .map(MissReason::remedy);
     }

@@ -25,6 +25,7 @@ class RoleUseTest {
         "181, evicted, 20, false",
         "500, outdated, 500, false",
         "200, outdated, 800, true",
+        "5, bypassed-auto-filter, 1, false",
         "0, bypassed-auto-filter, 1, true",
         "9223372036854775807, evicted, 9223372036854775807, true"
     })
@@ -52,5 +53,11 @@ class RoleUseTest {
         List<RoleUse> reversed = new ArrayList<>(ordered);
         Collections.reverse(reversed);
         assertThat(reversed.stream().sorted(RoleUses.BY_LOSS)).containsExactlyElementsOf(ordered);
+    }
+
+    @Test
+    void aLargerRegionIsNotAdvisedForResultsThatWouldBeOutdated() {
+        assertThat(use(5, Map.of("evicted", 100L, "outdated", 50L)).remedy()).isEmpty();
+        assertThat(use(0, Map.of("absent", 25L, "outdated", 75L)).remedy()).contains(MissReason.OUTDATED.remedy());
     }
 }

@@ -143,7 +143,6 @@ public final class RegionWriter {
         return true;
     }
 
-    /** Ignores the loads that met a lock, that this node has dropped, or that READ UNCOMMITTED forbids, which has its own warning. */
     /**
      * A backdated load, as from a replica, is also refused without a concurrent write. An outcome without a timestamp is that of a load
      * which this node has dropped before its own write.
@@ -154,6 +153,7 @@ public final class RegionWriter {
                 && (isBackdated ? outcome.status() == Outcome.Status.LOCKED : !outcome.held());
     }
 
+    /** Ignores the loads that met a lock, that this node has dropped, or that READ UNCOMMITTED forbids, which has its own warning. */
     private void monitor(long began, long lagMillis, Outcome outcome) {
         if (outcome.held()) {
             refusals.onStored();
