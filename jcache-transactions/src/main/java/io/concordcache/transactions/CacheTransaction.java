@@ -404,7 +404,11 @@ public final class CacheTransaction {
                 return null;
             }
             state = isCommitted ? State.COMMITTED : State.ROLLED_BACK;
-            return isEmpty ? null : report(finish(isCommitted));
+            if (isEmpty) {
+                return null;
+            }
+            boolean isUndone = !isCommitted && leavesNothingAfterRollback();
+            return report(finish(isCommitted), isUndone);
         } finally {
             lock.unlock();
             completed.complete(isCommitted);
@@ -412,6 +416,13 @@ public final class CacheTransaction {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private boolean leavesNothingAfterRollback() {
+        return !isInDoubt
+                && mode != Mode.COMMITTED
+                && caches.values().stream()
+                        .allMatch(changes -> changes.unguardedKeys().isEmpty());
     }
 
     private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {
@@ -451,7 +462,8 @@ public final class CacheTransaction {
         return failures;
     }
 
-    private @Nullable RuntimeException report(Map<TargetKey, RuntimeException> failures) {
+    /** @param isUndone whether the old entries are still right, so that an outage leaves nothing stale */
+    private @Nullable RuntimeException report(Map<TargetKey, RuntimeException> failures, boolean isUndone) {
         RuntimeException first = null;
         for (Map.Entry<TargetKey, RuntimeException> failure : failures.entrySet()) {
             TargetKey slot = failure.getKey();
@@ -463,7 +475,9 @@ public final class CacheTransaction {
                 if (first == null) {
                     first = e;
                     LOG.log(
-                            System.Logger.Level.ERROR,
+                            isUndone && CacheFailures.isOutage(e)
+                                    ? System.Logger.Level.DEBUG
+                                    : System.Logger.Level.ERROR,
                             "The cache '" + slot.target().name()
                                     + "' could not be updated after a transaction ended, and may hold a stale entry"
                                     + (CacheFailures.isOutage(e) ? " until a retry removes it" : "; clear it"),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -161,6 +164,24 @@ class OutageTest {
     void anEvictionInATransactionFails() {
         assertThatThrownBy(() -> client.methods().evictInTransaction(newKey(), () -> "done"))
                 .isInstanceOf(CacheUnavailableException.class);
+    }
+
+    @Test
+    void onlyACommitLogsThatAnEntryMayBeStale() {
+        TransactionTemplate transactions = new TransactionTemplate(client.bean(PlatformTransactionManager.class));
+        Runnable evict = () -> assertThatThrownBy(() -> client.evict(Style.VALUE, newKey()))
+                .isInstanceOf(CacheUnavailableException.class);
+        try (LogLines log = new LogLines("io.concordcache.transactions")) {
+            transactions.executeWithoutResult(status -> {
+                evict.run();
+                status.setRollbackOnly();
+            });
+            assertThat(log.all()).noneMatch(line -> line.contains("stale entry"));
+
+            assertThatThrownBy(() -> transactions.executeWithoutResult(status -> evict.run()))
+                    .isInstanceOf(CacheUnavailableException.class);
+            assertThat(log.all()).anyMatch(line -> line.contains("stale entry"));
+        }
     }
 
     @ParameterizedTest
