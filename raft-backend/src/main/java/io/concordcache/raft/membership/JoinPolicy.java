@@ -189,7 +189,8 @@ final class JoinPolicy {
                     + ". Start its members, or correct the list of members and restart this member";
         }
         return missing.isEmpty()
-                ? "waiting for the first of " + list() + " by name to bootstrap the cluster. If that does not happen,"
+                ? "all of " + list()
+                        + " respond, and the one whose name sorts first is about to bootstrap the cluster. If that does not happen,"
                         + " correct the list of members on each of them and restart this member"
                 : "no response from " + missing + ". At the first start all members of the list must run: start them,"
                         + " or correct the list of members and restart this member";

@@ -402,7 +402,7 @@ public final class MembershipDecider {
         }
         if (running != null && running.leader() != null) {
             return new Decision.Wait("the leader " + running.leader() + " does not reach this member at "
-                    + own.member().address() + "; check the network and the leader's log");
+                    + own.member().address() + ". If this lasts, check the network and the leader's log");
         }
         if (other != null) {
             return new Decision.Wait(OperatorAdvice.otherCluster(context, other));
