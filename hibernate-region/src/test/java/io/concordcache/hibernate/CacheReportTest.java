@@ -369,4 +369,25 @@ class CacheReportTest {
                             .contains(MissReason.EXPIRED.remedy());
                 });
     }
+
+    @Test
+    @Tag("each-version")
+    @SuppressWarnings("deprecation") // the replacement from Hibernate 7.3 is not in 6.6
+    void onlyLookupsByNaturalIdCountForThatRole() {
+        SessionFactory app =
+                database.open(Map.of("hibernate.cache.region.factory_class", "concord"), Order.class, Item.class);
+        factories.push(app);
+        app.inTransaction(session -> session.persist(new Order(1, "A-1")));
+        app.getCache().evictAllRegions();
+        for (int i = 0; i < 3; i++) {
+            app.inTransaction(session -> session.find(Order.class, 1L));
+            app.inTransaction(session -> session.createSelectionQuery("from " + Order.class.getName(), Order.class)
+                    .list());
+        }
+        app.inTransaction(session -> session.bySimpleNaturalId(Order.class).load("A-1"));
+
+        RoleUse use =
+                CacheReport.of(app).role(Order.class.getName() + "##NaturalId").orElseThrow();
+        assertThat(use.hits() + use.totalMisses()).isOne();
+    }
 }

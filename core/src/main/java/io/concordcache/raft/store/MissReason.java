@@ -20,8 +20,8 @@ public enum MissReason {
     OTHER_MAPPING(
             "Entries were from another mapping, namespace or database, or could not be decoded. If that continues, finish the deployment, or follow the warning in the log."),
     STORE_SLOW("The store did not answer in time. If that continues, reduce its latency, or raise read-timeout."),
-    STORE_UNAVAILABLE(
-            "The store could not be read. If that continues, restore its health and this instance's access to it."),
+    /** Counts outlast the outage, which health and alerts report. */
+    STORE_UNAVAILABLE,
     /** By another instance or an operator, for an unknown cause. */
     CLEARED,
     CLEARED_BULK_STATEMENT(
@@ -69,7 +69,8 @@ public enum MissReason {
             "The transaction's isolation level forbids the hit. Use READ COMMITTED where it suffices, if the database has it."),
     BYPASSED_SQL_CHANGES(
             "Changes by plain SQL were not recorded, or not applied in time. If that continues, fix the cause that the log names."),
-    BYPASSED_OUTBOX_LEASE("The outbox lease had expired. If that continues, fix the cause that the log names."),
+    /** Usually follows from an outage too, and has its own alert. */
+    BYPASSED_OUTBOX_LEASE,
     /** A part of the entity graph or fetch profile has no entry now, or hits cannot reproduce it. */
     BYPASSED_FETCH_PLAN,
     /** A hit would cost more SQL than a miss, as when the elements of a collection have no entries now. */

@@ -37,8 +37,13 @@ public final class DomainReader {
         MissReason bypass = hasPlan && starting == null
                 ? MissReason.BYPASSED_FETCH_PLAN
                 : role.bypassReason(session, key.bytes(), key.entity());
+        // During a load, Hibernate checks a natural id only to avoid a put. That neither saves nor costs SQL.
+        boolean isCounted =
+                !isNaturalId(key) || !TransactionSync.of(session).reads().isLoading();
         if (bypass != null) {
-            role.counters().miss(bypass);
+            if (isCounted) {
+                role.counters().miss(bypass);
+            }
             return null;
         }
         if (isNaturalId(key) && isSkippedCheck(role, session, key)) {
@@ -47,7 +52,9 @@ public final class DomainReader {
         boolean isLocal = region.prepareRead(key.bytes());
         Object value = isLocal ? role.lookUp(session, key.bytes(), true) : readRemote(role, session, key);
         if (value instanceof MissReason reason) {
-            role.counters().miss(reason, key.bytes());
+            if (isCounted) {
+                role.counters().miss(reason, key.bytes());
+            }
             return null;
         }
         MissReason refusal =
@@ -59,7 +66,9 @@ public final class DomainReader {
         if (isNaturalId(key) && region.context().isTrial() && Callers.isNaturalIdOffer()) {
             return value; // not counted, because the trial itself causes most of these checks
         }
-        role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
+        if (isCounted) {
+            role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
+        }
         if (role.sample(session, key)) {
             if (starting != null) {
                 starting.abandon();

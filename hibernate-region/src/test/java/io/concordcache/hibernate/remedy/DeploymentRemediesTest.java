@@ -63,16 +63,13 @@ class DeploymentRemediesTest extends RemedyFixture {
     }
 
     @Test
-    @Follows(MissReason.STORE_UNAVAILABLE)
-    void endTheOutage() {
+    void anOutageLeavesNoAdvice() {
         OutageStore failing = new OutageStore(store);
         set("store", failing);
         deploy(Product.class);
         failing.startOutage();
-        assertAdvised(entity(), this::read);
-
+        assertNotAdvised(entity(), MissReason.STORE_UNAVAILABLE, this::read);
         failing.endOutage();
-        assertCured(entity(), this::read);
     }
 
     /** Stands for a cluster whose reads wait for a response, as those of a client do. */
@@ -120,16 +117,12 @@ class DeploymentRemediesTest extends RemedyFixture {
     }
 
     @Test
-    @Follows(MissReason.BYPASSED_OUTBOX_LEASE)
-    void restoreTheTableOfTheLease() {
+    void aLostLeaseIsExplainedOnlyInTheLog() {
         set("on-unavailable", "outbox");
         set("outbox-lease", "true");
         deploy(Product.class);
         sql("alter table concord_lease rename to misplaced");
-        assertAdvised(entity(), this::read);
+        assertNotAdvised(entity(), MissReason.BYPASSED_OUTBOX_LEASE, this::read);
         logged("no outbox lease", "concord_lease");
-
-        sql("alter table misplaced rename to concord_lease");
-        assertCured(entity(), this::read);
     }
 }
