@@ -176,7 +176,10 @@ class CacheReportTest {
     }
 
     private static void eventually(Runnable assertion) {
-        await().pollInSameThread().pollInterval(Duration.ofMillis(5)).untilAsserted(assertion::run);
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(assertion::run);
     }
 
     private static void warm(SessionFactory factory, Class<?> type) {

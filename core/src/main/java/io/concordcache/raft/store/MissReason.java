@@ -9,8 +9,9 @@ public enum MissReason {
     /** No cause was observed, as for a first load or a row that does not exist. */
     ABSENT,
     EVICTED(
-            "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full."),
-    EXPIRED("Entries expired and were needed again. Raise the region's time-to-live."),
+            "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full. Queries gain only if their tables rarely change."),
+    EXPIRED(
+            "Entries expired and were needed again. Raise the region's time-to-live. Queries gain only if their tables rarely change."),
     LOCKED(
             Threshold.DOMINANT,
             "Most rows were written while another transaction read them. If that continues, do not cache them."),
