@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,7 +80,7 @@ final class KeyTextEncoder {
             if (c == quote || c == '\\') {
                 out.append('\\').append(c);
             } else if (c < ' ' || c == 0x7F || (c >= 0x80 && isUnprintable(c))) {
-                out.append("\\u").append(String.format(Locale.ROOT, "%04x", (int) c));
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
                 out.append(c);
             }

@@ -5,6 +5,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +129,7 @@ final class RecordPrinter {
                 .matcher(GSON.toJson(value))
                 .replaceAll(match -> match.group()
                         .chars()
-                        .mapToObj(c -> String.format("\\\\u%04x", c))
+                        .mapToObj(c -> "\\\\u" + HexFormat.of().toHexDigits(c, 4))
                         .collect(Collectors.joining()));
     }
 }

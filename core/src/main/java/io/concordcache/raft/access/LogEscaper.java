@@ -1,8 +1,11 @@
 package io.concordcache.raft.access;
 
+import java.util.HexFormat;
+
 /** Escapes untrusted text for a log line. */
 public final class LogEscaper {
     private static final int LONGEST = 500;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private LogEscaper() {}
 
@@ -19,7 +22,8 @@ public final class LogEscaper {
                     Character.FORMAT,
                     Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR,
-                    Character.SURROGATE -> out.append(String.format("\\u%04X", c));
+                    Character.SURROGATE ->
+                out.append("\\u").append(HEX.toHexDigits(c, Character.isBmpCodePoint(c) ? 4 : 5));
             default -> {
                 if (c == '"' || c == '\\') {
                     out.append('\\');

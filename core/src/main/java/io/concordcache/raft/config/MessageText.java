@@ -1,8 +1,11 @@
 package io.concordcache.raft.config;
 
+import java.util.HexFormat;
+
 /** Formats untrusted text for messages: on one line, quoted and truncated. */
 final class MessageText {
     private static final int LONGEST = 120;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private MessageText() {}
 
@@ -33,7 +36,7 @@ final class MessageText {
             case '\t' -> "\\t";
             default ->
                 isUnsafe(codePoint) || (Character.isSpaceChar(codePoint) && !Character.isWhitespace(codePoint))
-                        ? String.format("\\u%04X", codePoint)
+                        ? "\\u" + HEX.toHexDigits(codePoint, 4)
                         : Character.toString(codePoint);
         };
     }

@@ -27,6 +27,7 @@ class AccessFuzzTest {
         Path file = Path.of("access");
         new Fuzz<>("access files", valid, bytes -> AccessFile.parse(file, bytes, warning -> {}))
                 .refusing(StartException.class)
+                .withInvalidInputs(List.of("\u0001".repeat(500).getBytes(StandardCharsets.UTF_8)))
                 .withWords(
                         "certificate ",
                         "token ",
