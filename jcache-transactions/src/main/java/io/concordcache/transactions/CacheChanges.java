@@ -76,6 +76,7 @@ final class CacheChanges {
     /** The loads that were stored at once, because the cache cannot guard them. A rollback removes them. */
     private final List<Object> unguardedKeys = new ArrayList<>();
 
+    private boolean hasStoredUnguarded;
     private long loadedBytes;
 
     /** Whether the whole cache is locked, although its direct puts were not removed. */
@@ -236,6 +237,7 @@ final class CacheChanges {
             // At the commit, it could overwrite any eviction since the load.
             loadedBytes += LOAD_OVERHEAD_BYTES;
             unguardedKeys.add(access.copyKey(load.key()));
+            hasStoredUnguarded = true;
             return store.test(value);
         }
         PendingValue pending = new PendingValue(value, PendingValue.Origin.LOAD, access, contexts);
@@ -288,6 +290,11 @@ final class CacheChanges {
 
     List<Object> unguardedKeys() {
         return unguardedKeys;
+    }
+
+    /** Stays true after a rollback to a savepoint, whose evictions may have failed. */
+    boolean hasStoredUnguarded() {
+        return hasStoredUnguarded;
     }
 
     boolean hasRemovals() {

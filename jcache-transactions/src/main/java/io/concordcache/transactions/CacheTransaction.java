@@ -421,8 +421,7 @@ public final class CacheTransaction {
     private boolean leavesNothingAfterRollback() {
         return !isInDoubt
                 && mode != Mode.COMMITTED
-                && caches.values().stream()
-                        .allMatch(changes -> changes.unguardedKeys().isEmpty());
+                && caches.values().stream().noneMatch(CacheChanges::hasStoredUnguarded);
     }
 
     private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {

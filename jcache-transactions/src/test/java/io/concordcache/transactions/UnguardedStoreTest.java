@@ -2,10 +2,15 @@ package io.concordcache.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import javax.cache.Cache;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,8 +22,7 @@ class UnguardedStoreTest {
     @ValueSource(booleans = {false, true})
     void aLoadSurvivesNeitherAnEvictionNorARollback(boolean commits) {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
-            Cache<Object, Object> cache = provider.getCacheManager(URI.create("concord:local?feature-level=1"), null)
-                    .createCache("c", new MutableConfiguration<>());
+            Cache<Object, Object> cache = cacheAtLevel1(provider);
             CacheTransaction transaction =
                     new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
             for (String key : List.of("evicted", "other")) {
@@ -33,5 +37,53 @@ class UnguardedStoreTest {
             assertThat(cache.containsKey("evicted")).isFalse();
             assertThat(cache.containsKey("other")).isEqualTo(commits);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoadThatARollbackCannotRemoveIsLogged(boolean afterSavepoint) {
+        try (ConcordCachingProvider provider = new ConcordCachingProvider();
+                LogLines log = new LogLines(CacheTransaction.class.getPackageName())) {
+            Cache<Object, Object> cache = cacheAtLevel1(provider);
+            AtomicBoolean isDown = new AtomicBoolean();
+            CacheTarget target = unavailableIf(isDown, cache);
+            CacheTransaction transaction =
+                    new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
+            long savepoint = transaction.sequence();
+            new GuardedLoad.Request(target, CacheAccess.of(cache), "key", transaction, SourceLag.NONE)
+                    .begin(null)
+                    .store("uncommitted");
+            isDown.set(true);
+            if (afterSavepoint) {
+                transaction.rollBackTo(savepoint);
+            }
+
+            assertThat(transaction.complete(false)).isInstanceOf(CacheUnavailableException.class);
+
+            assertThat(cache.get("key")).isEqualTo("uncommitted");
+            assertThat(log.all()).anyMatch(line -> line.contains("may hold a stale entry"));
+        }
+    }
+
+    private static Cache<Object, Object> cacheAtLevel1(ConcordCachingProvider provider) {
+        return provider.getCacheManager(URI.create("concord:local?feature-level=1"), null)
+                .createCache("c", new MutableConfiguration<>());
+    }
+
+    private static CacheTarget unavailableIf(AtomicBoolean isDown, Cache<Object, Object> cache) {
+        return new CacheTarget(cache.getName(), new AtomicBoolean()) {
+            @Override
+            protected Boolean open(Predicate<CacheAccess> operation) {
+                if (isDown.get()) {
+                    throw new CacheUnavailableException("no quorum", new StoreUnavailableException("no quorum"));
+                }
+                return operation.test(CacheAccess.of(cache));
+            }
+
+            @Override
+            protected void invalidateLater(Object key) {
+                // The outage outlasts the test.
+            }
+        };
     }
 }
