@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.statemachine.UpdaterStall;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
@@ -14,6 +15,7 @@ import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +90,46 @@ class LaggingUpdaterIT {
 
     private static boolean awaitsUpdater(MemberStore store) {
         return String.valueOf(store.metrics().member().problem()).contains("Ratis has processed the log up to");
+    }
+
+    /** Ratis also closes servers by itself. That waits for the updater, which may be loading a large snapshot. */
+    @Test
+    void aStartOutlastsAServerThatIsSlowToClose() throws Exception {
+        boolean isChecked;
+        do {
+            try (LocalCluster cluster = LocalCluster.stopped(1);
+                    MemberStore store =
+                            MemberStore.open(cluster.settings(cluster.members().get(0), false))) {
+                isChecked = checkRestart(store);
+            }
+        } while (!isChecked);
+    }
+
+    private static boolean checkRestart(MemberStore store) throws Exception {
+        RatisMember server = store.current();
+        await().atMost(PATIENCE).until(server::isReady);
+        RatisStateMachine machine = store.stateMachine();
+        RaftServer.Division division = machine.getServer().get().getDivision(machine.getGroupId());
+        CompletableFuture<RatisMember> serving;
+        try (UpdaterStall stall = new UpdaterStall(machine)) {
+            if (!append(server, server.term())) {
+                return false;
+            }
+            new Thread(division::close).start();
+            await().atMost(PATIENCE).until(() -> !server.isRunning());
+            serving = LocalCluster.inBackground(() -> {
+                store.awaitService();
+                return store.current();
+            });
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(store::current).hasMessageContaining("stopped"));
+            await().during(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(serving).isNotDone());
+        }
+
+        assertThat(serving.get()).isNotSameAs(server);
+        await().atMost(PATIENCE).until(() -> Health.of(store).healthy());
+        return true;
     }
 
     /** The other follower may lag too on a busy machine, so this awaits a transfer that passes over the first choice. */

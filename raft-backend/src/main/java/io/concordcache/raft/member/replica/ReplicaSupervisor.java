@@ -192,10 +192,19 @@ public final class ReplicaSupervisor {
         supervise();
     }
 
-    /** As {@link #supervise}, for use during startup; blocks during the restart. */
+    /**
+     * As {@link #supervise}, for use during startup; blocks during the restart. A failed restart ends the startup, so this first
+     * waits for the previous server, which may still be loading a snapshot.
+     *
+     * @throws StartException if that takes longer than the startup timeout
+     */
     public void superviseStart() {
         if (needsRestart()) {
-            runOnDaemonThread("concord-restart", this::restart);
+            runOnDaemonThread("concord-restart", () -> {
+                replica.stopServer(restartReason());
+                awaitTermination();
+                restart();
+            });
         }
     }
 
@@ -235,8 +244,12 @@ public final class ReplicaSupervisor {
                 || (started != null && !started.isRunning() && replica.unreadable() == null);
     }
 
+    private String restartReason() {
+        return Objects.requireNonNullElse(replica.problem(), "the Raft server of this member stopped");
+    }
+
     private void restart() {
-        String why = Objects.requireNonNullElse(replica.problem(), "the Raft server of this member stopped");
+        String why = restartReason();
         try {
             replica.stopServer(why);
             if (replica.isClosed() || !StartupChecks.hasFreeSpace(directory)) {

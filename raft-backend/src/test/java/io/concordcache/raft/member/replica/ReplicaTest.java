@@ -37,6 +37,8 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class ReplicaTest {
@@ -218,8 +220,9 @@ class ReplicaTest {
     }
 
     /** Ratis also closes servers by itself, and a second close does not wait for the first. */
-    @Test
-    void noServerStartsWhileThePreviousOneMayStillWrite() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noServerStartsWhileThePreviousOneMayStillWrite(boolean isStarting) throws Exception {
         MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
         Replica replica = replica(settings);
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
@@ -236,13 +239,18 @@ class ReplicaTest {
         closing.start();
         await().until(() -> server.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
 
-        supervisor.superviseStart();
-        assertThat(started).hasSize(1);
+        CompletableFuture<Void> supervised = CompletableFuture.runAsync(
+                isStarting ? supervisor::superviseStart : supervisor::supervise, task -> new Thread(task).start());
+        await().until(() -> replica.memberOrNull() == null);
+        await().during(Duration.ofMillis(500)).until(() -> started.size() == 1);
 
         applied.countDown();
         closing.join();
+        supervised.join();
         await().until(() -> {
-            supervisor.superviseStart();
+            if (!isStarting) { // startup makes only one attempt
+                supervisor.supervise();
+            }
             return replica.problem() == null;
         });
         assertThat(started).hasSize(2);
