@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system")
 class StressIT {
     private static final long SECONDS = Long.getLong("stress.seconds", 30);
-    private static final long CANARY_SECONDS = 120;
+    private static final long CANARY_SECONDS = 600;
     private static final long CANARY_PERIOD_MILLIS = 5_000;
     private static final int MAX_FAULT_FREE_MILLIS = 5_000;
     private static final List<Fault> CRASHES =

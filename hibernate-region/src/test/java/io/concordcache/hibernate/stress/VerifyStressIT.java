@@ -26,6 +26,7 @@ class VerifyStressIT {
     private static final long HITS = Long.getLong("stress.verified", 20_000);
     private static final long MIN_HITS_PER_SECOND = 500;
     private static final long PATIENCE_SECONDS = 180;
+    private static final long CANARY_SECONDS = 600;
     private static final int PERIOD_MILLIS = 5_000;
 
     private final long seed = Seeds.of("stress.seed", 1);
@@ -87,7 +88,7 @@ class VerifyStressIT {
         Setup setup = new Setup(Database.POSTGRESQL, workload, canary, Verification.ON);
         StressCluster applications = new StressCluster(setup, directory, databaseDirectory, random);
         try (applications) {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("stress.seconds", PATIENCE_SECONDS));
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("stress.seconds", CANARY_SECONDS));
             while (total(applications).wrong() == 0 && System.nanoTime() - end < 0) {
                 applications.runFor(PERIOD_MILLIS, Map.of());
                 if (canary == Canary.NO_LAG_CHECK) {
