@@ -164,3 +164,20 @@ tests:
           - {labels: '{alertname="ConcordWrongHits", role="ClientAppears"}', value: 1}
           - {labels: '{alertname="ConcordWrongHits", role="Both"}', value: 1}
       - {expr: ALERTS, eval_time: 40m}
+
+  - name: the alert for a wrong hit outlasts the process that counted it
+    interval: 1m
+    input_series:
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Rises"}', values: '0x19 1 stale'}
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Appears"}', values: '_x20 1 stale'}
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Restarts"}', values: '_x20 1 0x30'}
+      - {series: 'concord_client_role_wrong_hits_total{instance="a", cache="c", role="ClientAppears"}', values: '_x20 1 stale'}
+    promql_expr_test:
+      - expr: count by (alertname, role) (ALERTS{alertstate="firing"})
+        eval_time: 33m
+        exp_samples:
+          - {labels: '{alertname="ConcordWrongHits", role="Rises"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="Appears"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="Restarts"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="ClientAppears"}', value: 1}
+      - {expr: ALERTS, eval_time: 36m}

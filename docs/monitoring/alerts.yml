@@ -114,14 +114,14 @@ groups:
           summary: "{{ $labels.instance }} keeps committing without the store"
           description: If other instances reach the store, stop this one. Its commits cost all instances their hits.
       # Applications export the first metric, and members the second for their clients. A counter may first appear above 0, which
-      # increase() does not see.
+      # increase() does not see, and it ends with its process.
       - alert: ConcordWrongHits
         expr: |
           max by (cache, role) (
             increase(concord_role_wrong_hits_total[15m]) > 0
-            or (concord_role_wrong_hits_total > 0 unless concord_role_wrong_hits_total offset 15m)
+            or (max_over_time(concord_role_wrong_hits_total[15m]) > 0 unless concord_role_wrong_hits_total offset 15m)
             or increase(concord_client_role_wrong_hits_total[15m]) > 0
-            or (concord_client_role_wrong_hits_total > 0 unless concord_client_role_wrong_hits_total offset 15m)
+            or (max_over_time(concord_client_role_wrong_hits_total[15m]) > 0 unless concord_client_role_wrong_hits_total offset 15m)
           )
         labels: {severity: critical}
         annotations:
