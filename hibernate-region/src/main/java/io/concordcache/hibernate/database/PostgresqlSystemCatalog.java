@@ -88,32 +88,47 @@ final class PostgresqlSystemCatalog implements Catalog {
             """;
 
     /**
-     * A table is read as the owner of the view that names it, unless that is a security invoker. A role sees all rows if one of its policies is
-     * {@code true}, and none is restrictive.
+     * A table is read as the owner of the view that names it, unless that is a security invoker. Otherwise it is read as the current role, or, if the
+     * parameter is true, as any that may select it and that the session's user can become. The predefined roles only lend privileges. A role sees all
+     * rows if one of its policies is {@code true}, and none is restrictive. Tables for which that holds for {@code PUBLIC} are left out first, because
+     * each role would be tried in vain.
      */
     private static final String RESTRICTED = """
-            with recursive reader(id, source, role) as (
-                select oid, oid, current_user::name collate "C" from pg_catalog.pg_class where relrowsecurity
+            with recursive reader(id, source, owner) as (
+                select oid, oid, null::oid from pg_catalog.pg_class t
+                where relrowsecurity
+                  and (select bool_and(p.polpermissive) and bool_or(p.polroles = '{0}' and pg_get_expr(p.polqual, p.polrelid) = 'true')
+                       from pg_catalog.pg_policy p where p.polrelid = t.oid and p.polcmd in ('r', '*')) is not true
                 union
                 select v.oid, reader.source,
-                       case when reader.id <> reader.source or v.reloptions::text ~* 'security_invoker=(t|y|on|1)' then reader.role
-                            else pg_get_userbyid(v.relowner) end
+                       case when reader.id <> reader.source or v.reloptions::text ~* 'security_invoker=(t|y|on|1)' then reader.owner
+                            else v.relowner end
                 from reader
                 join pg_catalog.pg_depend d on d.refobjid = reader.id
                      and d.refclassid = 'pg_catalog.pg_class'::regclass and d.classid = 'pg_catalog.pg_rewrite'::regclass
                 join pg_catalog.pg_rewrite w on w.oid = d.objid and w.ev_type = '1'
-                join pg_catalog.pg_class v on v.oid = w.ev_class and v.relkind = 'v')
+                join pg_catalog.pg_class v on v.oid = w.ev_class and v.relkind = 'v'),
+            actor(oid, is_current, is_owner) as materialized (
+                select oid, rolname = current_user, is_owner
+                from pg_catalog.pg_roles cross join (values (false), (true)) kind(is_owner)
+                where not rolsuper and not rolbypassrls
+                  and case when is_owner then oid in (select owner from reader)
+                           else rolname = current_user or (? and rolname !~ '^pg_' and pg_has_role(session_user, oid,
+                                case when current_setting('server_version_num')::int < 160000 then 'member' else 'set' end)) end)
             select n.nspname, c.relname, pg_table_is_visible(c.oid)
             from reader
             join pg_catalog.pg_class t on t.oid = reader.source
-            join pg_catalog.pg_roles r on r.rolname = reader.role
             join pg_catalog.pg_class c on c.oid = reader.id
             join pg_catalog.pg_namespace n on n.oid = c.relnamespace
-            where not r.rolsuper and not r.rolbypassrls and (t.relforcerowsecurity or not pg_has_role(r.oid, t.relowner, 'usage'))
-              and (select bool_and(p.polpermissive) and bool_or(pg_get_expr(p.polqual, p.polrelid) = 'true')
-                   from pg_catalog.pg_policy p
-                   where p.polrelid = t.oid and p.polcmd in ('r', '*')
-                     and exists (select from unnest(p.polroles) g where g = 0 or pg_has_role(r.oid, g, 'usage'))) is not true
+            where exists (
+                select from actor r
+                where case when r.is_owner then r.oid = reader.owner
+                           else reader.owner is null and (r.is_current or has_any_column_privilege(r.oid, t.oid, 'select')) end
+                  and (t.relforcerowsecurity or not pg_has_role(r.oid, t.relowner, 'usage'))
+                  and (select bool_and(p.polpermissive) and bool_or(pg_get_expr(p.polqual, p.polrelid) = 'true')
+                       from pg_catalog.pg_policy p
+                       where p.polrelid = t.oid and p.polcmd in ('r', '*')
+                         and exists (select from unnest(p.polroles) g where g = 0 or pg_has_role(r.oid, g, 'usage'))) is not true)
             """;
 
     /** @param index that of the wanted table */
@@ -258,8 +273,17 @@ final class PostgresqlSystemCatalog implements Catalog {
 
     @Override
     public Set<String> restricted() throws SQLException {
+        return readRestricted(path != null);
+    }
+
+    /** As {@link #restricted}, but disregards the roles that the connection could change to. */
+    Set<String> restrictedForCurrentRole() throws SQLException {
+        return readRestricted(false);
+    }
+
+    private Set<String> readRestricted(boolean includesOtherRoles) throws SQLException {
         Set<String> names = new HashSet<>();
-        Connections.forEachRow(connection, RESTRICTED, List.of(), row -> {
+        Connections.forEachRow(connection, RESTRICTED, List.of(includesOtherRoles), row -> {
             String name = mappedName(row.getString(2));
             names.add(SqlNames.qualified(row.getString(1) + "." + name));
             if (row.getBoolean(3)) {

@@ -175,7 +175,7 @@ public final class RowVisibility {
 
     /**
      * A table in several schemas may belong to other applications. It belongs to tenants if a session's search path finds another one than the pool's.
-     * Likewise, policies that spare the pool's role may apply after {@code SET ROLE}.
+     * Likewise, a session may have a role that was created or granted after the schema was read, and to which policies apply.
      */
     void beforeRead(Set<String> spaces, SharedSessionContractImplementor session) {
         State known = state;
@@ -202,7 +202,7 @@ public final class RowVisibility {
             Connection connection = ConnectionObserver.connectionOf(session);
             SearchPath path = SearchPath.of(connection);
             if (!path.user().equals(Objects.requireNonNull(poolPath).user()) && !users.contains(path.user())) {
-                restrictedForUsers.addAll(new PostgresqlSystemCatalog(connection, path).restricted());
+                restrictedForUsers.addAll(new PostgresqlSystemCatalog(connection, path).restrictedForCurrentRole());
                 refresh();
                 users.add(path.user());
             }
@@ -227,7 +227,7 @@ public final class RowVisibility {
     private void reportRestricted(Stream<String> tables, DatabaseSchema schema) {
         report(
                 tables.filter(table -> schema.restricted().contains(table) || restrictedForUsers.contains(table)),
-                "row-level security applies to them");
+                "row-level security applies to them, for the pool's user or for a database role that it can become with SET ROLE");
     }
 
     private void report(Stream<String> tables, String reason) {

@@ -3,8 +3,10 @@ package io.concordcache.hibernate.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Link;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
@@ -14,16 +16,23 @@ import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 class PostgresqlSchemaTest extends SchemaContract {
     private static final String SECURED = NOTE + """
@@ -31,6 +40,8 @@ class PostgresqlSchemaTest extends SchemaContract {
             alter table note enable row level security;
             create policy own on note using (body = current_setting('app.tenant', true))""";
     private static final String OVERRIDE = "hibernate.cache.concord.row-level-security";
+
+    private int roleSuffix;
 
     @Override
     Database database() {
@@ -103,7 +114,7 @@ class PostgresqlSchemaTest extends SchemaContract {
         assertThat(factory.getCache().contains(Note.class, 1L)).isFalse();
     }
 
-    private void assertNotesAreCached() {
+    void assertNotesAreCached() {
         as("a", PostgresqlSchemaTest::countNotes);
         assertThat(Databases.selects(factory, () -> factory.inTransaction(PostgresqlSchemaTest::countNotes)))
                 .isZero();
@@ -310,15 +321,126 @@ class PostgresqlSchemaTest extends SchemaContract {
         checkSpellings(type, spelling, keepsOthers);
     }
 
-    @Test
-    void thePolicyAppliesAfterSetRole() {
-        admin(SECURED);
-        url = server.adminUrl(ownerUrl);
+    /**
+     * Creates a note that its policy hides from the role {@code guest}, and connects as {@code pool}. Both may select it.
+     *
+     * @param setUp must let the pool see the note
+     */
+    void createRoles(String setUp) {
+        roleSuffix++;
+        admin(
+                NOTE,
+                "insert into note (id, body) values (1, 'a'); alter table note enable row level security",
+                withRoles("create user pool; create role team; create role guest; grant select on note to pool, guest"),
+                withRoles(setUp));
+        url = url.replace("user=clerk", withRoles("user=pool"));
+    }
+
+    /** Roles belong to the server, so each test needs its own. */
+    private String withRoles(String text) {
+        return text.replaceAll("\\b(pool|team|guest)\\b", "$1" + roleSuffix);
+    }
+
+    private void assertGuestsSeeNoNotes() {
+        assertThat(factory.fromTransaction(PostgresqlSchemaTest::countNotes)).containsOnly(1);
+        assertThat(with("role", withRoles("guest"), PostgresqlSchemaTest::countNotes))
+                .containsOnly(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE_NODE", "CLIENTS"})
+    @WithoutReadTimeout
+    void theDataSourceSetsARoleForEachTenant(Deployment.Layout layout) throws Exception {
+        createRoles("create policy own on note to pool using (true); grant guest to pool");
+        AtomicReference<String> role = new AtomicReference<>("none");
+        @SuppressWarnings("serial")
+        PGSimpleDataSource source = new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("set role " + role.get());
+                }
+                return connection;
+            }
+        };
+        source.setUrl(url);
+        try (Deployment deployment = new Deployment(layout);
+                LogLines log = new LogLines("io.concordcache")) {
+            List<SessionFactory> nodes = deployment.open(
+                    Map.of(
+                            "jakarta.persistence.nonJtaDataSource",
+                            source,
+                            "jakarta.persistence.schema-generation.database.action",
+                            "none"),
+                    Note.class);
+            try (SessionFactory node = nodes.get(0);
+                    SessionFactory other = nodes.get(1)) {
+                for (SessionFactory each : List.of(node, other)) {
+                    role.set("none");
+                    assertThat(each.fromTransaction(PostgresqlSchemaTest::countNotes))
+                            .containsOnly(1);
+                    role.set(withRoles("guest"));
+                    assertThat(each.fromTransaction(PostgresqlSchemaTest::countNotes))
+                            .containsOnly(0);
+                }
+            }
+            assertThat(log.all()).anyMatch(line -> line.contains("[note]") && line.contains("SET ROLE"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table note owner to pool; grant guest to pool",
+                "alter user pool superuser",
+                "alter user pool bypassrls; grant guest to pool; create policy own on note using (body = current_user)",
+                "alter user pool bypassrls noinherit; grant team to pool; grant guest to team",
+                "create policy everything on note using (true); create policy own on note as restrictive to guest using (false);"
+                        + " alter user pool noinherit; grant guest to pool",
+                "alter table note owner to team; grant team, guest to pool; alter user pool set role = team",
+                "alter table note rename to base; create view note with (security_invoker) as table base;"
+                        + " grant select on note to pool, guest; alter user pool bypassrls; grant guest to pool"
+            })
+    void thePoolCanBecomeARestrictedRole(String setUp) {
+        createRoles(setUp);
         open(Note.class);
 
-        assertThat(with("role", "clerk", PostgresqlSchemaTest::countNotes)).containsOnly(0);
-        assertThat(factory.fromTransaction(PostgresqlSchemaTest::countNotes)).containsOnly(1);
-        assertThat(with("role", "clerk", PostgresqlSchemaTest::countNotes)).containsOnly(0);
+        assertGuestsSeeNoNotes();
+        assertThat(factory.getCache().contains(Note.class, 1L)).isFalse();
+
+        open(Map.of(OVERRIDE, "ignore"), Note.class);
+        assertNotesAreCached();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table note owner to pool; create policy own on note to guest using (false)",
+                "create policy everything on note using (true); grant guest to pool",
+                "create policy everything on note to guest using (true); grant guest to pool",
+                "alter table note owner to pool; alter role guest bypassrls; grant guest to pool",
+                "alter table note owner to pool; grant team, pg_read_all_data to pool",
+                "alter user pool superuser; revoke all on note from guest, clerk, app",
+                "alter table note rename to base; create view note as table base; grant select on note to pool, guest; grant guest to pool"
+            })
+    void allRolesOfThePoolSeeAllRows(String setUp) {
+        createRoles(setUp);
+        open(Note.class);
+        admin(withRoles("revoke pg_read_all_data from pool")); // or a later test's superuser could become a reader
+
+        assertNotesAreCached();
+    }
+
+    @Test
+    void aRoleThatIsGrantedAfterStartupIsNoticedInASession() {
+        createRoles("alter table note owner to pool");
+        open(Note.class);
+        admin(withRoles("grant guest to pool"));
+
+        assertThat(with("role", withRoles("guest"), PostgresqlSchemaTest::countNotes))
+                .containsOnly(0);
+        assertGuestsSeeNoNotes();
     }
 
     @ParameterizedTest
