@@ -55,6 +55,8 @@ import org.springframework.data.domain.Sort;
  *
  * <p>{@code older/ca1264cb.zip} was written by release 0.5.0 at feature level 4, and adds the cache {@code inherited} and the
  * region {@code rows}. Never regenerate it.
+ *
+ * <p>{@code older/8cfa072e.zip} was written by release 0.6.0 at the same level, and adds the cache {@code backdated}. Never regenerate it.
  */
 @Tag("slow")
 class OlderDataTest {
@@ -62,6 +64,7 @@ class OlderDataTest {
     private static final String RELEASE_0_3_0 = "e16e0ba6";
     private static final String RELEASE_0_4_0 = "740286a3";
     private static final String RELEASE_0_5_0 = "ca1264cb";
+    private static final String RELEASE_0_6_0 = "8cfa072e";
 
     /** Not serializable, so Java serialization would lose its field. */
     static class Identified {
@@ -78,7 +81,7 @@ class OlderDataTest {
     private Path temporary;
 
     static List<String> commits() {
-        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0);
+        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0);
     }
 
     private void unpack(String commit) throws IOException {
@@ -186,7 +189,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
     void aDirectoryKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = start();
@@ -195,7 +198,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
     void aBackupKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
@@ -205,7 +208,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4"})
+    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4", "8cfa072e, 4"})
     void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
         unpack(commit);
         assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
@@ -216,7 +219,7 @@ class OlderDataTest {
      * the log ends that update, and extends that TTL to 100 years.
      */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0})
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
     void aDirectoryKeepsSoftLocksAndExtendedDeadlines(String commit) throws IOException {
         unpack(commit);
         ConcordCache<String, Integer> cache =
@@ -231,9 +234,10 @@ class OlderDataTest {
     }
 
     /** The prefixes are locked, and the rows have the version floor 7, for 100 years. */
-    @Test
-    void aDirectoryKeepsPrefixLocksVersionFloorsAndInheritedFields() throws IOException {
-        unpack(RELEASE_0_5_0);
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_5_0, RELEASE_0_6_0})
+    void aDirectoryKeepsPrefixLocksVersionFloorsAndInheritedFields(String commit) throws IOException {
+        unpack(commit);
         ConcordCacheManager manager = start();
 
         for (String place : List.of("snapshot", "log")) {
@@ -252,6 +256,14 @@ class OlderDataTest {
         }
     }
 
+    /** Their writes carry {@link Command.Write#LOAD} in place of a lock's token. */
+    @Test
+    void aDirectoryKeepsBackdatedLoads() throws IOException {
+        unpack(RELEASE_0_6_0);
+        Cache<String, Integer> cache = start().getCache("backdated");
+        assertThat(List.of("snapshot", "log")).map(cache::get).containsExactly(7, 7);
+    }
+
     private static boolean storesLoad(CacheStore store, String key, long rowVersion) {
         long region = requireNonNull(store.cache(CacheDefinition.nameOfRegion("rows")))
                 .id();
@@ -263,7 +275,7 @@ class OlderDataTest {
 
     /** The cache was created with {@code caches.named.max-entries=5000}. */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0})
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
     void aBoundThatWasSetByNameOutlastsADefault(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?caches.default.max-entries=500&durability=disk&directory="

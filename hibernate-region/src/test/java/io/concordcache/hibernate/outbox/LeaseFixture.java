@@ -126,12 +126,16 @@ abstract class LeaseFixture {
     }
 
     Instance start() {
+        return startWith(Product.class, Stock.class);
+    }
+
+    Instance startWith(Class<?>... entities) {
         HikariDataSource pool = new HikariDataSource(poolConfig);
         resources.push(pool);
         HangingStore view = new HangingStore(store);
         settings.put(PREFIX + "store", view);
         settings.put("hibernate.connection.datasource", pool);
-        SessionFactory factory = new Databases().open(settings, Product.class, Stock.class);
+        SessionFactory factory = new Databases().open(settings, entities);
         resources.push(factory);
         resources.push(view::resume);
         settings.put("hibernate.hbm2ddl.auto", "validate");
