@@ -1018,10 +1018,6 @@
                   <testClassesDirectory>${compatibility.tests}/${project.artifactId}</testClassesDirectory>
                   <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/target/excluded</excludesFile>
                   <reportsDirectory>${maven.multiModuleProjectDirectory}/tests/compatibility/target/${project.artifactId}</reportsDirectory>
-                  <!-- as in the build of 0.5.0, whose tests count hits -->
-                  <systemPropertyVariables>
-                    <hibernate.cache.concord.read-timeout>off</hibernate.cache.concord.read-timeout>
-                  </systemPropertyVariables>
                   <!-- many tests wait for elections and timeouts -->
                   <forkCount>2</forkCount>
                   <!-- CompatibilityCheck evaluates the reports -->

@@ -92,7 +92,7 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            CacheDefinition plain = CacheDefinition.named(name); // the previous release lacks withPartitioned
+            CacheDefinition plain = CacheDefinition.named(name); // release 0.2.0 lacks withPartitioned
             Outcome created = store.execute(new Command.CreateCache(partitioned ? plain.withPartitioned(true) : plain));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }

@@ -38,6 +38,7 @@ final class RollingUpgradeRun {
     private static final long TRANSFER_SECONDS = 60;
     private static final long COMMAND_SECONDS = 60;
     private static final long LEAST_OPERATIONS_PER_SECOND = 20;
+    private static final String UNKNOWN_RELEASE = "unknown";
     private static final String OLD_CLIENT = "c1";
     private static final String SNAPSHOT_TAKEN = "snapshot of the leader";
 
@@ -46,7 +47,12 @@ final class RollingUpgradeRun {
             "previous", System.getProperty("upgrade.previous.command"),
             "current", System.getProperty("upgrade.current.command")));
     private final Path output = Path.of(System.getProperty("upgrade.output"));
-    private final int previousLevel = latestLevel(Path.of(System.getProperty("upgrade.previous.core")));
+    /** Release 0.2.0 predates feature levels. */
+    private final int previousLevel = (int) previousConstant(FeatureLevel.class, "LATEST", FeatureLevel.INITIAL);
+
+    /** Members report their release since 0.6.0. */
+    private final String previousName = (String) previousConstant(ConcordRelease.class, "VERSION", UNKNOWN_RELEASE);
+
     private final int count;
     private final long millis;
     private final int rate;
@@ -70,16 +76,15 @@ final class RollingUpgradeRun {
         judge = new JournalChecker(nodes.journals(), output.resolve("evidence"), base, counts);
     }
 
-    /** Returns the highest feature level of the release in this jar. */
-    private static int latestLevel(Path jar) throws IOException {
+    /** Returns the value of a constant in the previous release, or the fallback if that release lacks the class. */
+    private static Object previousConstant(Class<?> type, String name, Object fallback) throws IOException {
+        Path jar = Path.of(System.getProperty("upgrade.previous.core"));
         try (URLClassLoader release = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
-            return release.loadClass(FeatureLevel.class.getName())
-                    .getField("LATEST")
-                    .getInt(null);
+            return release.loadClass(type.getName()).getField(name).get(null);
         } catch (ClassNotFoundException e) {
-            return FeatureLevel.INITIAL; // 0.2.0 predates feature levels
+            return fallback;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read the feature level of " + jar, e);
+            throw new IllegalStateException("cannot read " + name + " in " + jar, e);
         }
     }
 
@@ -278,17 +283,19 @@ final class RollingUpgradeRun {
         }
     }
 
-    /** The status works beside older members, also through one, and does not take them for upgraded. */
+    /** The status names each member's release, also through an older member, as far as that release reports names. */
     private void checkReleases(String onlyUpgraded, String older) {
         String upgraded =
                 ConcordRelease.VERSION + " (" + nodes.member(onlyUpgraded).name() + ")";
-        String status = statusAt(onlyUpgraded);
-        if (!status.contains(upgraded)) {
-            wrong("the status lacks '" + upgraded + "': " + status);
-        }
-        status = statusAt(older);
-        if (status.replace(upgraded, "").contains(ConcordRelease.VERSION + " (")) {
-            wrong("the status names this release for an older member: " + status);
+        for (String id : List.of(onlyUpgraded, older)) {
+            String status = statusAt(id);
+            boolean reportsNames = id.equals(onlyUpgraded) || !previousName.equals(UNKNOWN_RELEASE);
+            if (reportsNames && !(status.contains(upgraded) && status.contains(previousName + " ("))) {
+                wrong("the status at " + id + " lacks '" + upgraded + "' or '" + previousName + "': " + status);
+            }
+            if (status.replace(upgraded, "").contains(ConcordRelease.VERSION + " (")) {
+                wrong("the status at " + id + " names this release for an older member: " + status);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.member.LocalCluster;
 import java.io.BufferedReader;
 import java.io.File;
@@ -11,6 +12,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node of an earlier release runs beside a node of this release. */
 @Tag("system")
@@ -73,9 +75,18 @@ class PreviousReleaseIT {
         runBeside(classPathOf(""), 0);
     }
 
-    /** Their values have other formats. */
+    @Test
+    @Tag("long")
+    void besideRelease050EachAlsoHitsTheOthersValues() throws Exception {
+        runBeside(classPathOf("0.5.0"), 0);
+    }
+
+    static List<String> releasesWithOtherValueFormats() {
+        return Rotation.share(List.of("0.3.0", "0.4.0"), 0, 2);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    @MethodSource("releasesWithOtherValueFormats")
     @Tag("long")
     void besideOlderReleasesEachReloadsTheOthersValues(String version) throws Exception {
         runBeside(classPathOf(version), 2);

@@ -263,14 +263,15 @@ class SmallClientIT {
                 older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_WITH_LINK_STREAMS, "0.5.0"})
     @Tag("system")
     @Tag("long")
-    void streamsWorkInBothDirectionsWithTheFirstReleaseThatHasThem() throws Throwable {
-        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(FIRST_WITH_LINK_STREAMS)), 0))
+    void streamsWorkInBothDirectionsWithOlderReleases(String version) throws Throwable {
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(version)), 0))
                 .contains(RESULTS);
         withServerOf(
-                FIRST_WITH_LINK_STREAMS,
+                version,
                 older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
     }
 
