@@ -7,6 +7,7 @@ import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.Assignments;
 import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.transaction.ExecutableComments;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,9 +43,10 @@ final class BulkStatements {
                 && EMBEDDED_WRITE.matcher(code(select)).find();
     }
 
-    /** Returns the SQL with single spaces, and without comments and string literals. */
+    /** Returns the SQL with single spaces, and without comments and string literals. With executable comments, that is a script of both readings. */
     private static String code(JdbcOperationQuery statement) {
-        return NOISE.matcher(statement.getSqlString()).replaceAll(" ");
+        return NOISE.matcher(String.join("\n;", ExecutableComments.readings(statement.getSqlString())))
+                .replaceAll(" ");
     }
 
     /** Returns what a statement may do to one of the tables that it writes. */

@@ -71,7 +71,9 @@ public final class SessionConnection {
     }
 
     public static boolean isDml(String sql) {
-        return SqlEffect.isGeneratedDml(sql) || DML.matcher(withoutComment(sql)).lookingAt();
+        return SqlEffect.isGeneratedDml(sql)
+                || ExecutableComments.readings(sql).stream()
+                        .allMatch(each -> DML.matcher(withoutComment(each)).lookingAt());
     }
 
     private static String withoutComment(String sql) {
@@ -81,11 +83,13 @@ public final class SessionConnection {
     /** Precedes an HQL, criteria or native statement that is no query. */
     public void beforeBulkStatement(String sql) {
         beforeSql(sql);
-        String statement = withoutComment(sql);
-        view.isolation().onNativeStatement(statement);
-        mayHaveNewSettings |= SET.matcher(statement).lookingAt();
-        if (SAVEPOINT.matcher(statement).lookingAt()) {
-            expose();
+        for (String reading : ExecutableComments.readings(sql)) {
+            String statement = withoutComment(reading);
+            view.isolation().onNativeStatement(statement);
+            mayHaveNewSettings |= SET.matcher(statement).lookingAt();
+            if (SAVEPOINT.matcher(statement).lookingAt()) {
+                expose();
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.dialect.Dialect;
@@ -38,7 +39,9 @@ enum SqlEffect {
         if (sql.indexOf(';') < 0 && isGeneratedDml(sql)) {
             return NONE;
         }
-        return Stream.of(NOISE.matcher(sql).replaceAll(" ").split(";", -1))
+        List<String> readings = dialect instanceof MySQLDialect ? ExecutableComments.readings(sql) : List.of(sql);
+        return readings.stream()
+                .flatMap(each -> Stream.of(NOISE.matcher(each).replaceAll(" ").split(";", -1)))
                 .map(each -> ofStatement(each, dialect))
                 .max(Comparator.naturalOrder())
                 .orElse(NONE);

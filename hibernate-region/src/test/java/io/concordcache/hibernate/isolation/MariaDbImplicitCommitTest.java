@@ -1,11 +1,17 @@
 package io.concordcache.hibernate.isolation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
 @Tag("one-version")
@@ -25,5 +31,57 @@ class MariaDbImplicitCommitTest extends ImplicitCommitTest {
     @Override
     String procedure() {
         return "create procedure save_work() commit";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/*!50001 truncate Account */", "/*M!100100 truncate Account */"})
+    void anExecutableCommentCommits(String sql) {
+        openWarm(Map.of());
+        node.inSession(session -> {
+            session.beginTransaction();
+            session.createNativeMutationQuery(sql).executeUpdate();
+            session.getTransaction().rollback();
+        });
+
+        other.inTransaction(
+                session -> assertThat(session.find(Account.class, 1L)).isNull());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/*M! delete from Account where id = 1 returning id */",
+                "delete /*! quick */ from Account where id = 1 returning id"
+            })
+    void aQueryWritesInAnExecutableComment(String sql) {
+        openWarm(Map.of());
+        node.inTransaction(session -> session.createNativeQuery(sql, Long.class).list());
+
+        other.inTransaction(
+                session -> assertThat(session.find(Account.class, 1L)).isNull());
+    }
+
+    @Test
+    void anExecutableCommentSetsTheIsolationLevel() {
+        openWarm(Map.of());
+
+        assertThat(selects(session -> {
+                    nativeStatement(session, "/*!40101 set transaction isolation level serializable */");
+                    balance(session, 1);
+                }))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void anExecutableCommentRollsBackToASavepoint() {
+        openWarm(Map.of());
+        node.inTransaction(session -> {
+            nativeStatement(session, "/*! savepoint a */");
+            session.find(Account.class, 1L).balance = 7;
+            session.flush();
+            nativeStatement(session, "/*! rollback to savepoint a */");
+        });
+
+        assertBalance(100);
     }
 }

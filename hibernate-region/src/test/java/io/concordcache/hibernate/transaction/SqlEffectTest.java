@@ -24,6 +24,13 @@ class SqlEffectTest {
             /* a */ /* b */ TRUNCATE t            | COMMITS    | NONE
             delete from t; alter table t drop a   | COMMITS    | NONE
             insert into t values ('it''s');commit | COMMITS    | COMMITS
+            /*!50001 truncate t */                | COMMITS    | NONE
+            /*M!100100 commit*/                   | COMMITS    | NONE
+            /* a */ /*!create*//*! table t (a int)*/ | COMMITS | NONE
+            /*!99999 select */ truncate t         | COMMITS    | NONE
+            select 1 /*! ; call archive() */      | MAY_COMMIT | NONE
+            /*!50001 update t set a = 1 */        | NONE       | NONE
+            insert /*! ignore */ into t values ('/*! ; commit */') | NONE | NONE
             """)
     void theStrongestStatementCounts(String sql, SqlEffect onMariaDb, SqlEffect onPostgresql) {
         assertThat(SqlEffect.of(sql, new MariaDBDialect())).isEqualTo(onMariaDb);
