@@ -3,12 +3,14 @@ package io.concordcache.hibernate;
 import io.concordcache.hibernate.change.WatchedTableSelector;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.UnseenWriteReport;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.hibernate.boot.Metadata;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +41,11 @@ final class LazyMapping {
     private synchronized Result analyze() {
         if (metadata != null) {
             CacheMapping mapping = new CacheMapping(metadata, factory);
-            result = new Result(
-                    mapping,
-                    new DatabaseProbe(factory, mapping, settings, replicas),
-                    WatchedTableSelector.select(
-                            metadata,
-                            factory,
-                            mapping,
-                            settings,
-                            Set.of(OutboxRow.class.getName(), LeaseRow.class.getName())));
+            List<WatchedTable> watched = WatchedTableSelector.select(
+                    metadata, factory, mapping, settings, Set.of(OutboxRow.class.getName(), LeaseRow.class.getName()));
+            UnseenWriteReport report = new UnseenWriteReport(
+                    mapping, settings, watched.stream().map(WatchedTable::name).collect(Collectors.toSet()));
+            result = new Result(mapping, new DatabaseProbe(factory, mapping, settings, replicas, report), watched);
             metadata = null;
         }
         return Objects.requireNonNull(result);

@@ -179,7 +179,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                             .allMatch(Dependency::isPerEntry);
             isImmutable = known;
         }
-        return known;
+        return known && !context().database().roles().readsWrittenView(role);
     }
 
     private boolean storesValues() {

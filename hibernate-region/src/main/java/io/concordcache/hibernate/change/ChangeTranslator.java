@@ -6,6 +6,7 @@ import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.KeyColumn;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
@@ -126,14 +127,17 @@ final class ChangeTranslator {
     /** Ignores the tables that only other applications watch. */
     Set<Outbox.Item> translate(List<RowChange> changes) {
         Set<Outbox.Item> items = new HashSet<>();
+        DependencyGraph graph = context.database().graph();
         for (RowChange change : changes) {
             for (WatchedTable table : tables.getOrDefault(change.table(), List.of())) {
                 if (timestamps != null) {
-                    for (String space : table.spaces()) {
+                    Set<String> spaces = new HashSet<>(table.spaces());
+                    spaces.addAll(graph.querySpacesOf(table.name())); // those of its views
+                    for (String space : spaces) {
                         items.add(new Outbox.Item(RoleHandle.ofRegion(timestamps), KeyCodec.ofQuerySpace(space)));
                     }
                 }
-                for (Dependency dependency : context.mapping().graph().dependenciesOn(table.name())) {
+                for (Dependency dependency : graph.dependenciesOn(table.name())) {
                     if (affects(change, table, dependency)) {
                         addKeys(change, table, dependency, items);
                     }

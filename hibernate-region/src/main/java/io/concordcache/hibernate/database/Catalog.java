@@ -31,6 +31,18 @@ interface Catalog {
     /** Returns the foreign keys of a table, mapped or not. May omit those without an action. */
     List<Link> foreignKeys(TableName table) throws SQLException;
 
+    /** Returns the views among the described names. Materialized views count as tables. */
+    Map<TableName, ViewSources> views() throws SQLException;
+
+    /**
+     * Returns the triggers that write other tables, in the schemas of the described tables.
+     *
+     * @param namespaces further catalogs or schemas to search
+     */
+    default Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
+        return Set.of();
+    }
+
     /** Returns {@link DatabaseSchema#restricted}. */
     default Set<String> restricted() throws SQLException {
         return Set.of();

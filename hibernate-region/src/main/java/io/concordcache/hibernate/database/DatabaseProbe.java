@@ -5,13 +5,16 @@ import io.concordcache.hibernate.compat.RoutingDataSources;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,6 +60,8 @@ public final class DatabaseProbe {
     private final boolean isAmbiguous;
     private final boolean respectsIsolation;
     private final RowVisibility visibility;
+    private final UnseenWriteReport unseenWrites;
+    private final PossibleViews possibleViews;
     /** The unknown tables that a statement has looked for. */
     private final Set<String> sought = ConcurrentHashMap.newKeySet();
 
@@ -72,6 +77,8 @@ public final class DatabaseProbe {
     private volatile @Nullable MvccDatabase mvcc;
     private volatile @Nullable DatabaseSchema schema;
     private volatile RoleTraits roles;
+    private volatile ViewGraph views;
+    private volatile @Nullable Thread unawaitedProbe;
     private volatile Connections.Work<Catalog> catalogs = JdbcCatalog::new;
 
     /** @param replicas is shown the probe's connection, so that it knows the primary before the first session */
@@ -79,7 +86,9 @@ public final class DatabaseProbe {
             SessionFactoryImplementor factory,
             CacheMapping mapping,
             RegionSettings settings,
-            ReplicaDetector replicas) {
+            ReplicaDetector replicas,
+            UnseenWriteReport unseenWrites) {
+        this.unseenWrites = unseenWrites;
         this.replicas = replicas;
         hiddenTriggers = settings.visibility().hiddenTriggers();
         respectsIsolation = settings.visibility().isolation() == DatabaseSettings.Handling.RESPECT;
@@ -94,7 +103,10 @@ public final class DatabaseProbe {
                 settings.visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                         && factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect
                         && !CacheMapping.hasTenants(factory));
-        roles = new RoleTraits(emptySchema(), mapping, factory);
+        views = new ViewGraph(mapping, Map.of());
+        roles = new RoleTraits(emptySchema(), mapping, views, factory);
+        possibleViews =
+                new PossibleViews(mapping, factory.getJdbcServices().getDialect(), emptySchema(), sought::contains);
     }
 
     /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
@@ -111,12 +123,24 @@ public final class DatabaseProbe {
                 .map(key -> String.valueOf(factory.getProperties().get(key)))
                 .noneMatch(value -> value.equalsIgnoreCase("false") || value.equalsIgnoreCase("disallow"));
         Thread thread = mayConnect ? probeInBackground() : null; // this thread may be in the application's transaction
-        if (thread != null) {
+        await(thread, START_MILLIS);
+    }
+
+    /** Waits briefly for the schema if it is unknown, once for each attempt to read it. */
+    public void awaitSchema() {
+        if (schema() == null) {
+            await(unawaitedProbe, POOL_MILLIS);
+        }
+    }
+
+    private void await(@Nullable Thread probe, long millis) {
+        if (probe != null) {
             try {
-                thread.join(START_MILLIS);
+                probe.join(millis);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+            unawaitedProbe = null;
         }
     }
 
@@ -151,6 +175,24 @@ public final class DatabaseProbe {
         return roles;
     }
 
+    /** Returns the views that are known so far, no later than their schema. */
+    public ViewGraph views() {
+        return views;
+    }
+
+    /** Returns the dependencies of the mapping, and those through the views that are known so far. */
+    public DependencyGraph graph() {
+        return views.graph();
+    }
+
+    public PossibleViews possibleViews() {
+        return possibleViews;
+    }
+
+    public UnseenWriteReport unseenWrites() {
+        return unseenWrites;
+    }
+
     /** Returns which rows all connections share. Does not block. */
     public RowVisibility visibility() {
         probeInBackground();
@@ -161,7 +203,7 @@ public final class DatabaseProbe {
         return new DatabaseSchema(
                 List.of(),
                 Map.of(),
-                mapping.tables().stream()
+                SchemaReader.candidatesOf(mapping).stream()
                         .map(table -> SqlNames.normalize(table.getTableName().getText()))
                         .collect(Collectors.toSet()));
     }
@@ -170,7 +212,7 @@ public final class DatabaseProbe {
     public synchronized void forgetTables() {
         DatabaseSchema known = schema;
         if (known != null) {
-            publish(new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables()));
+            publish(known.forgetting(emptySchema().unknownTables()));
             sought.clear();
             soughtInPool.clear();
             nextAttemptNanos = System.nanoTime();
@@ -192,6 +234,31 @@ public final class DatabaseProbe {
             var unused = lookForTables(SqlNames.normalize(spaces.iterator().next()), session, mayUseSession);
             visibility.beforeRead(spaces, session);
         }
+    }
+
+    /** Looks for the unknown names in a query's formulas, restrictions and subselects, which are not among its spaces. */
+    public void lookForUnmappedSources(
+            String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
+        for (String source : possibleViews.unmappedIn(sql)) {
+            if (sought.contains(source)) {
+                dismiss(source); // a query has read it since, so the catalog does not show it
+            } else {
+                var unused = lookForTables(source, session, mayUseSession);
+            }
+        }
+    }
+
+    private synchronized void dismiss(String table) {
+        DatabaseSchema known = Objects.requireNonNull(schema);
+        Set<String> unknown = new HashSet<>(known.unknownTables());
+        if (unknown.remove(table)) {
+            publish(known.withUnknownTables(unknown));
+        }
+    }
+
+    /** Makes the next use of an unknown table look for it again, because a statement may have failed for lack of it. */
+    public void onInvalidStatement() {
+        sought.clear();
     }
 
     /**
@@ -282,7 +349,8 @@ public final class DatabaseProbe {
     }
 
     private synchronized void publish(DatabaseSchema found) {
-        RoleTraits traits = new RoleTraits(found, mapping, factory);
+        ViewGraph graph = new ViewGraph(mapping, found.views());
+        RoleTraits traits = new RoleTraits(found, mapping, graph, factory);
         if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
             LOG.warn(
                     "Commits do not cache what they write to the tables {}, and the next reader loads it, because MySQL hides whether a trigger changes it."
@@ -291,8 +359,11 @@ public final class DatabaseProbe {
                     RegionSettings.PREFIX);
         }
         roles = traits;
+        views = graph;
+        possibleViews.update(found);
         schema = found;
         visibility.update(found);
+        unseenWrites.update(found, graph);
     }
 
     private DatabaseSchema read(Connection connection, DatabaseSchema known, Set<String> wanted) throws SQLException {
@@ -338,6 +409,7 @@ public final class DatabaseProbe {
         if (schema == null && System.nanoTime() - nextAttemptNanos >= 0 && isRunning.compareAndSet(false, true)) {
             Thread thread = DaemonThreads.named("concord-hibernate-probe").newThread(this::probe);
             thread.start();
+            unawaitedProbe = thread;
             return thread;
         }
         return null;
@@ -364,7 +436,7 @@ public final class DatabaseProbe {
             if (!hasWarned) {
                 hasWarned = true;
                 LOG.warn(
-                        "The second-level cache cannot read the database's metadata, and retries. Meanwhile each delete clears all regions, and reads may go to the database: {}",
+                        "The second-level cache cannot read the database's metadata, and retries. Meanwhile a write may clear all regions, and reads may go to the database: {}",
                         e.toString());
             }
         } finally {

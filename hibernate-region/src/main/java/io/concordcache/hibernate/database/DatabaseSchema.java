@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,8 @@ import java.util.Set;
  * @param traits by table
  * @param restricted the tables and views, mapped or not, in which row-level security hides rows from the application. Each is listed as {@code schema.name},
  *     and by its name if the search path finds it
+ * @param views those that the mapping reads, by their qualified names in it
+ * @param triggers those of any table, mapped or not, that write other tables
  */
 public record DatabaseSchema(
         List<Cascade> cascades,
@@ -26,7 +29,9 @@ public record DatabaseSchema(
         Map<String, Set<String>> computed,
         Set<String> unreadableTables,
         Map<String, Traits> traits,
-        Set<String> restricted) {
+        Set<String> restricted,
+        Map<String, View> views,
+        Set<Trigger> triggers) {
     /** Stands for all columns of a table. */
     static final String ANY_COLUMN = "*";
 
@@ -47,6 +52,17 @@ public record DatabaseSchema(
             Set<Set<String>> indexed) {}
 
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
-        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of());
+        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), Map.of(), Set.of());
+    }
+
+    /** Returns only what must still invalidate while some tables are read again. */
+    DatabaseSchema forgetting(Set<String> tables) {
+        return new DatabaseSchema(
+                cascades, Map.of(), tables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), views, Set.of());
+    }
+
+    DatabaseSchema withUnknownTables(Set<String> tables) {
+        return new DatabaseSchema(
+                cascades, columns, tables, defaulted, computed, unreadableTables, traits, restricted, views, triggers);
     }
 }

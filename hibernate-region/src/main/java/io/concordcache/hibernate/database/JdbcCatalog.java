@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security. */
+/** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security, and names the tables of views only on H2. */
 final class JdbcCatalog implements Catalog {
     private static final Logger LOG = Log.of(JdbcCatalog.class);
 
@@ -33,7 +33,10 @@ final class JdbcCatalog implements Catalog {
 
     private final Connection connection;
     private final DatabaseMetaData database;
-    private final Map<@Nullable String, Set<String>> tablesByCatalog = new HashMap<>();
+    private final Map<@Nullable String, Map<String, List<Relation>>> relationsByCatalog = new HashMap<>();
+    private final List<TableName> described = new ArrayList<>();
+
+    private record Relation(String schema, String name, boolean isView) {}
 
     JdbcCatalog(Connection connection) throws SQLException {
         this.connection = connection;
@@ -47,7 +50,10 @@ final class JdbcCatalog implements Catalog {
                 readColumns(each.getKey(), each.getValue());
                 readIndexes(each.getKey(), each.getValue());
             } else {
-                each.getValue().exists |= exists(each.getKey());
+                each.getValue().exists |= !relationsNamed(each.getKey()).isEmpty();
+            }
+            if (each.getValue().exists) {
+                described.add(each.getKey());
             }
         }
         if (database.getDatabaseProductName().equals("PostgreSQL")) {
@@ -57,18 +63,55 @@ final class JdbcCatalog implements Catalog {
         }
     }
 
-    private boolean exists(TableName table) throws SQLException {
-        Set<String> names = tablesByCatalog.get(table.catalog());
-        if (names == null) {
-            names = new HashSet<>();
+    /** Returns those of all schemas. */
+    private List<Relation> relationsNamed(TableName table) throws SQLException {
+        Map<String, List<Relation>> relations = relationsByCatalog.get(table.catalog());
+        if (relations == null) {
+            relations = new HashMap<>();
             try (ResultSet found = database.getTables(table.catalog(), null, "%", null)) {
                 while (found.next()) {
-                    names.add(SqlNames.normalize(found.getString("TABLE_NAME")));
+                    Relation relation = new Relation(
+                            Objects.toString(found.getString("TABLE_SCHEM"), ""),
+                            found.getString("TABLE_NAME"),
+                            "VIEW".equals(found.getString("TABLE_TYPE")));
+                    relations
+                            .computeIfAbsent(SqlNames.normalize(relation.name), first -> new ArrayList<>())
+                            .add(relation);
                 }
             }
-            tablesByCatalog.put(table.catalog(), names);
+            relationsByCatalog.put(table.catalog(), relations);
         }
-        return names.contains(SqlNames.normalize(table.name()));
+        return relations.getOrDefault(SqlNames.normalize(table.name()), List.of());
+    }
+
+    @Override
+    public Map<TableName, ViewSources> views() throws SQLException {
+        InformationSchemaViews definitions =
+                database.getDatabaseProductName().equals("H2") ? InformationSchemaViews.ofH2(connection) : null;
+        Map<TableName, ViewSources> views = new HashMap<>();
+        for (TableName name : described) {
+            for (Relation view : viewsMeantBy(name)) {
+                ViewSources sources = views.computeIfAbsent(name, first -> new ViewSources());
+                if (definitions == null) {
+                    sources.isComplete = false;
+                } else {
+                    definitions.collect(view.schema, view.name, sources);
+                }
+            }
+        }
+        return views;
+    }
+
+    /** An unqualified name means the relation in the connection's schema; if there is none, it may mean any. */
+    private List<Relation> viewsMeantBy(TableName name) throws SQLException {
+        List<Relation> all = relationsNamed(name);
+        if (all.size() > 1 && all.stream().anyMatch(Relation::isView)) {
+            String schema = name.schema() == null ? connection.getSchema() : name.schema();
+            List<Relation> inSchema =
+                    all.stream().filter(each -> each.schema.equals(schema)).toList();
+            all = inSchema.isEmpty() ? all : inSchema;
+        }
+        return all.stream().filter(Relation::isView).toList();
     }
 
     private void readColumns(TableName name, TableDescription table) throws SQLException {

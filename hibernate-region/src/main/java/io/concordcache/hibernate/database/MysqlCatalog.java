@@ -10,10 +10,12 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.mapping.ForeignKey;
@@ -21,7 +23,7 @@ import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code information_schema} of MySQL or MariaDB, with six statements for each database that has mapped tables or cascades into them. Results
+ * Reads the {@code information_schema} of MySQL or MariaDB, with seven statements for each database that has mapped tables or cascades into them. Results
  * are joined here, because MariaDB's views have no indexes.
  */
 final class MysqlCatalog implements Catalog {
@@ -38,6 +40,11 @@ final class MysqlCatalog implements Catalog {
     private static final String TRIGGERS = """
             select event_object_table, event_manipulation, action_statement from information_schema.triggers
             where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
+
+    private static final String ALL_TRIGGERS =
+            "select trigger_name, event_object_table, action_statement from information_schema.triggers where event_object_schema = ?";
+    private static final String ROUTINES =
+            "select routine_name, routine_definition from information_schema.routines where routine_schema = ?";
 
     private static final String INDEXES = """
             select table_name, s.* from information_schema.statistics s
@@ -66,6 +73,10 @@ final class MysqlCatalog implements Catalog {
     private final int timeDigits;
     private final Map<TableName, List<String>> databasesOfTables = new HashMap<>();
     private final Map<String, Map<String, List<KeyPart>>> keysByDatabase = new HashMap<>();
+
+    /** By database and folded name. */
+    private final Set<List<String>> views = new HashSet<>();
+
     private @Nullable String current;
     private boolean ignoresCase;
     private boolean isMariadb;
@@ -128,6 +139,9 @@ final class MysqlCatalog implements Catalog {
         query(TABLES, database, tables, (table, row) -> {
             table.exists = true;
             boolean isView = row.getString(3).equals("VIEW");
+            if (isView) {
+                views.add(List.of(database, fold(row.getString(1))));
+            }
             table.hidesTriggers |= !isView
                     && !isMariadb
                     && hiddenTriggers == DatabaseSettings.Handling.RESPECT
@@ -193,6 +207,45 @@ final class MysqlCatalog implements Catalog {
         if (extra.contains("on update")) {
             table.updated.add(column);
         }
+    }
+
+    /** MySQL's {@code view_table_usage} needs the same privilege as the definitions, which MariaDB has too. */
+    @Override
+    public Map<TableName, ViewSources> views() throws SQLException {
+        InformationSchemaViews definitions = InformationSchemaViews.ofMysql(connection);
+        Map<TableName, ViewSources> found = new HashMap<>();
+        for (Map.Entry<TableName, List<String>> table : databasesOfTables.entrySet()) {
+            TableName name = table.getKey();
+            for (String database : table.getValue()) {
+                if (views.contains(List.of(database, fold(name.name())))) {
+                    definitions.collect(database, name.name(), found.computeIfAbsent(name, first -> new ViewSources()));
+                }
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
+        Set<String> databases = new HashSet<>(namespaces);
+        databasesOfTables.values().forEach(databases::addAll);
+        Stream.ofNullable(current).forEach(databases::add);
+        TriggerSources found = new TriggerSources();
+        for (String database : databases) {
+            Connections.forEachRow(
+                    connection,
+                    ALL_TRIGGERS,
+                    List.of(database),
+                    row -> found.addTrigger(row.getString(1), row.getString(2), row.getString(3)));
+        }
+        for (String database : found.hasTriggers() ? databases : Set.<String>of()) {
+            Connections.forEachRow(
+                    connection,
+                    ROUTINES,
+                    List.of(database),
+                    row -> found.addRoutine(row.getString(1), row.getString(2)));
+        }
+        return found.examine(databases);
     }
 
     @Override

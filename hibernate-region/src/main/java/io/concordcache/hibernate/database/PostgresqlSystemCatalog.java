@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code pg_catalog} with six statements, which need no privileges and run on a standby. */
+/** Reads {@code pg_catalog} with at most nine statements, which need no privileges and run on a standby. */
 final class PostgresqlSystemCatalog implements Catalog {
     static final int FIRST_VERSION = 12;
 
@@ -137,6 +137,8 @@ final class PostgresqlSystemCatalog implements Catalog {
     private final Connection connection;
     private final @Nullable SearchPath path;
     private final Map<String, String> mappedNames = new HashMap<>();
+    private final PostgresqlViews views = new PostgresqlViews();
+    private final Set<String> schemas = new HashSet<>();
     private @Nullable Map<TableName, List<Link>> links;
 
     /** @param path that of the pool's connections; null if each tenant may have its own */
@@ -176,7 +178,9 @@ final class PostgresqlSystemCatalog implements Catalog {
             table.exists = true;
             for (Relation each : choose(names.get(index), table, candidates)) {
                 table.isUnreadable |= !each.isUsable || !each.isReadable;
+                schemas.add(each.schema);
                 if (each.isView) {
+                    views.add(names.get(index), each.oid);
                     table.addUnknownTriggers();
                 }
                 if (table.needsColumns) {
@@ -239,6 +243,17 @@ final class PostgresqlSystemCatalog implements Catalog {
         if (row.getBoolean(3)) {
             table.addTrigger(MutationType.UPDATE, body);
         }
+    }
+
+    @Override
+    public Map<TableName, ViewSources> views() throws SQLException {
+        return views.read(connection, this::mappedName);
+    }
+
+    @Override
+    public Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
+        schemas.addAll(namespaces);
+        return PostgresqlTriggers.read(connection, schemas);
     }
 
     @Override

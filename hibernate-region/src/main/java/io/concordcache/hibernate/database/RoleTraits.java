@@ -7,6 +7,7 @@ import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeyEquality;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.ViewGraph;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
@@ -25,8 +27,15 @@ public final class RoleTraits {
     private final Set<Role> setOnUpdate = new HashSet<>();
     private final Set<Role> onlyAssumed = new HashSet<>();
     private final Set<String> withHiddenTriggers = new TreeSet<>();
+    private final Set<Role> onWrittenViews = new HashSet<>();
 
-    RoleTraits(DatabaseSchema schema, CacheMapping mapping, SessionFactoryImplementor factory) {
+    RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
+        Stream.concat(
+                        mapping.graph().tables().stream(),
+                        schema.cascades().stream().map(rule -> rule.effect().table()))
+                .flatMap(table -> views.graph().dependenciesOn(table).stream())
+                .filter(each -> each.use() == Dependency.Use.VIEW)
+                .forEach(each -> onWrittenViews.add(each.role()));
         mapping.cachedRoles()
                 .forEach(role -> keys.put(role, mapping.limitations().keyEquality(role, schema.columns())));
         schema.traits()
@@ -82,6 +91,11 @@ public final class RoleTraits {
     public boolean mayChangeKey(Role role) {
         return setOnUpdate.contains(role)
                 && !(onlyAssumed.contains(role) && keyEquality(role).collation() == Collation.LOOSE);
+    }
+
+    /** Returns whether the role reads a view of a table that the application maps, or reaches by a cascade. */
+    public boolean readsWrittenView(Role role) {
+        return !onWrittenViews.isEmpty() && onWrittenViews.contains(role);
     }
 
     Set<String> tablesWithHiddenTriggers() {

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.mapping.View;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -16,7 +17,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.boot.model.naming.Identifier;
 import org.hibernate.boot.model.relational.QualifiedTableName;
 
@@ -41,16 +44,18 @@ final class SchemaReader {
         String current = connection.getCatalog();
         Map<String, TableDescription> byName = new HashMap<>();
         Map<Catalog.TableName, TableDescription> tables = new LinkedHashMap<>();
-        for (QualifiedTableName mapped : mapping.tables()) {
+        Map<Catalog.TableName, String> qualifiedNames = new HashMap<>();
+        for (QualifiedTableName mapped : candidatesOf(mapping)) {
             String name = SqlNames.normalize(mapped.getTableName().getText());
             if (wanted.contains(name)) {
                 // An unqualified table may be in any schema of the search path, or in that of each tenant.
-                tables.put(
-                        new Catalog.TableName(
-                                mapped.getCatalogName() == null ? current : storedName(mapped.getCatalogName()),
-                                mapped.getSchemaName() == null ? null : storedName(mapped.getSchemaName()),
-                                storedName(mapped.getTableName())),
-                        byName.computeIfAbsent(name, first -> new TableDescription(mapping.needsColumns(name))));
+                Catalog.TableName stored = new Catalog.TableName(
+                        mapped.getCatalogName() == null ? current : storedName(mapped.getCatalogName()),
+                        mapped.getSchemaName() == null ? null : storedName(mapped.getSchemaName()),
+                        storedName(mapped.getTableName()));
+                boolean needsColumns = mapping.table(name).isPhysical() && mapping.needsColumns(name);
+                tables.put(stored, byName.computeIfAbsent(name, first -> new TableDescription(needsColumns)));
+                qualifiedNames.put(stored, SqlNames.qualified(mapped.render()));
             }
         }
         catalog.describe(tables);
@@ -59,10 +64,39 @@ final class SchemaReader {
         for (Catalog.TableName table : tables.keySet()) {
             readCascadesInto(table);
         }
-        return merge(known, byName);
+        Map<String, View> views = new HashMap<>(known.views());
+        views.keySet().removeIf(view -> byName.containsKey(SqlNames.normalize(view)));
+        for (Map.Entry<Catalog.TableName, ViewSources> view : catalog.views().entrySet()) {
+            views.put(Objects.requireNonNull(qualifiedNames.get(view.getKey())), readView(view.getValue()));
+        }
+        return merge(known, byName, views);
     }
 
-    private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found) throws SQLException {
+    /** Returns all that is asked for: the tables whose content may be cached, and the names in SQL fragments that may be views. */
+    static List<QualifiedTableName> candidatesOf(CacheMapping mapping) {
+        return Stream.concat(mapping.tables().stream(), mapping.viewCandidates().unmapped().stream())
+                .toList();
+    }
+
+    private View readView(ViewSources sources) throws SQLException {
+        Set<String> names = new HashSet<>();
+        for (Catalog.TableName table : sources.tables) {
+            names.add(SqlNames.normalize(table.name()));
+            readCascadesInto(table);
+        }
+        return new View(names, sources.isComplete);
+    }
+
+    private Set<Trigger> readTriggers() throws SQLException {
+        Set<String> namespaces = new HashSet<>();
+        for (Identifier each : mapping.namespaces()) {
+            namespaces.add(storedName(each));
+        }
+        return catalog.triggers(namespaces);
+    }
+
+    private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found, Map<String, View> views)
+            throws SQLException {
         cascades.addAll(known.cascades());
         Map<String, ColumnType> columns = new HashMap<>(known.columns());
         Set<String> unknown = new HashSet<>(known.unknownTables());
@@ -73,6 +107,9 @@ final class SchemaReader {
         found.forEach((name, table) -> {
             if (!table.isOutsidePath) {
                 unknown.remove(name);
+            }
+            if (!mapping.table(name).isPhysical()) {
+                return;
             }
             table.columns.forEach((column, type) -> columns.put(name + "." + column, type));
             table.defaulted.forEach(column -> defaulted.add(name + "." + column));
@@ -86,8 +123,21 @@ final class SchemaReader {
         });
         Set<String> restricted = new HashSet<>(known.restricted());
         restricted.addAll(catalog.restricted());
+        Set<Trigger> triggers = new HashSet<>(known.triggers());
+        if (!unknown.equals(known.unknownTables())) {
+            triggers.addAll(readTriggers());
+        }
         return new DatabaseSchema(
-                List.copyOf(cascades), columns, unknown, defaulted, computed, unreadable, traits, restricted);
+                List.copyOf(cascades),
+                columns,
+                unknown,
+                defaulted,
+                computed,
+                unreadable,
+                traits,
+                restricted,
+                views,
+                triggers);
     }
 
     private String storedName(Identifier name) throws SQLException {

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
+import org.hibernate.boot.model.naming.Identifier;
 import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
@@ -47,7 +49,9 @@ public final class CacheMapping {
     private final String querySignature;
     private final MappingLimitations limitations;
     private final DependencyGraph graph;
+    private final ViewCandidates viewCandidates;
     private final List<QualifiedTableName> tables;
+    private final Set<Identifier> namespaces;
 
     /**
      * How a concrete entity class is written.
@@ -97,7 +101,9 @@ public final class CacheMapping {
                 .toString();
         signatures.keySet().removeIf(role -> access(factory, role) == null);
         limitations = new MappingLimitations(metadata, factory.getSessionFactoryOptions(), signatures.keySet());
-        graph = DependencyGraph.of(metadata, factory, signatures.keySet());
+        DependencyAnalyzer.Result analysis = DependencyAnalyzer.analyze(metadata);
+        graph = DependencyGraph.of(metadata, factory, analysis.dependencies(), signatures.keySet());
+        viewCandidates = new ViewCandidates(metadata, factory, analysis, graph, signatures.keySet());
         mappedTables = MappedTable.allOf(metadata, names, factory);
         signatures
                 .keySet()
@@ -119,6 +125,12 @@ public final class CacheMapping {
                         names.schemaWithDefault(table.getSchemaIdentifier()),
                         table.getNameIdentifier()))
                 .toList();
+        namespaces = metadata.collectTableMappings().stream()
+                .flatMap(table -> Stream.of(
+                        names.catalogWithDefault(table.getCatalogIdentifier()),
+                        names.schemaWithDefault(table.getSchemaIdentifier())))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
     }
 
     private static @Nullable KeyShape keyShape(Metadata metadata, Role role, SessionFactoryImplementor factory) {
@@ -259,8 +271,18 @@ public final class CacheMapping {
         return limitations;
     }
 
+    /** Returns the dependencies that the mapping shows. {@link ViewGraph} adds those through views. */
     public DependencyGraph graph() {
         return graph;
+    }
+
+    public ViewCandidates viewCandidates() {
+        return viewCandidates;
+    }
+
+    /** Returns the catalogs and schemas that the mapping names. */
+    public Set<Identifier> namespaces() {
+        return namespaces;
     }
 
     /** Returns the tables whose content may be cached. */

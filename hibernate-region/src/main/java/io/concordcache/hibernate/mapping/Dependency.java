@@ -34,12 +34,16 @@ public record Dependency(
         /** Decides the order, keys or visibility of associated entities. */
         TARGETS,
         /** Is named in a formula, restriction or subselect. */
-        SUBQUERY
+        SUBQUERY,
+        /** Is read by a view that the role reads, according to the database. */
+        VIEW
     }
 
     public boolean isAffectedBy(TableChange change) {
         if (change.type() == MutationType.INSERT && use != Use.ELEMENTS) {
-            return use == Use.OWNED_ROWS || use == Use.SUBQUERY; // the absence of an entity is not cached
+            return use == Use.OWNED_ROWS
+                    || use == Use.SUBQUERY
+                    || use == Use.VIEW; // the absence of an entity is not cached
         }
         Set<String> written = change.columns();
         return columns == null || written == null || !Collections.disjoint(columns, written);
@@ -48,6 +52,11 @@ public record Dependency(
     /** Returns whether a write of one entry of the role leaves its other entries unchanged. */
     public boolean isPerEntry() {
         return use == Use.PRIMARY_ROW || use == Use.OWNED_ROWS;
+    }
+
+    /** Returns whether each write to the table clears the role, as with {@code @Synchronize}. */
+    public boolean isOnWholeTable() {
+        return (use == Use.SUBQUERY || use == Use.VIEW) && columns == null && keys == null;
     }
 
     public boolean readsAll(Set<String> some) {

@@ -40,6 +40,10 @@ final class DependencyAnalyzer {
     private final Metadata metadata;
     private final Set<String> tables;
     private final List<Dependency> dependencies = new ArrayList<>();
+    private final Map<Role, Set<String>> unmappedSources = new HashMap<>();
+
+    /** @param unmappedSources the tables and views in each role's SQL that nothing maps, as they are written */
+    record Result(List<Dependency> dependencies, Map<Role, Set<String>> unmappedSources) {}
 
     private DependencyAnalyzer(Metadata metadata) {
         this.metadata = metadata;
@@ -47,18 +51,22 @@ final class DependencyAnalyzer {
     }
 
     /** Includes the roles that are not cached, because queries read them too. */
-    static List<Dependency> analyze(Metadata metadata) {
+    static Result analyze(Metadata metadata) {
         DependencyAnalyzer analyzer = new DependencyAnalyzer(metadata);
         Bindings.roots(metadata).forEach(analyzer::addEntity);
         metadata.getCollectionBindings().forEach(analyzer::addCollection);
         analyzer.addSourcesOfViews();
-        return analyzer.dependencies;
+        return new Result(analyzer.dependencies, analyzer.unmappedSources);
     }
 
     /** A role that reads the view of another entity also depends on the tables behind it. */
     private void addSourcesOfViews() {
         Map<String, Set<String>> sources = new HashMap<>();
+        Map<String, String> subselects = new HashMap<>();
         Bindings.roots(metadata).forEach(entity -> {
+            if (entity.getSynchronizedTables().isEmpty()) {
+                subselects.put(Bindings.name(entity.getTable()), Bindings.subselects(entity));
+            }
             Set<String> ofView = sources.computeIfAbsent(Bindings.name(entity.getTable()), first -> new HashSet<>());
             SqlNames.words(Bindings.subselects(entity)).stream()
                     .filter(tables::contains)
@@ -69,6 +77,7 @@ final class DependencyAnalyzer {
         for (int i = 0; i < dependencies.size(); i++) {
             Dependency reader = dependencies.get(i);
             if (reader.use() == Use.SUBQUERY || reader.use() == Use.TARGETS) {
+                addUnmappedSources(reader.role(), subselects.getOrDefault(reader.table(), ""));
                 sources.getOrDefault(reader.table(), Set.of()).stream()
                         .map(table -> new Dependency(reader.role(), Use.SUBQUERY, table, null, null))
                         .filter(known::add)
@@ -320,9 +329,18 @@ final class DependencyAnalyzer {
             words.stream()
                     .filter(tables::contains)
                     .forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
+            addUnmappedSources(role, sql);
         }
         declared.forEach(
                 table -> dependencies.add(new Dependency(role, Use.SUBQUERY, SqlNames.normalize(table), null, null)));
+    }
+
+    private void addUnmappedSources(Role role, String sql) {
+        SqlNames.relations(sql).stream()
+                .filter(source -> !tables.contains(SqlNames.normalize(source)))
+                .forEach(source -> unmappedSources
+                        .computeIfAbsent(role, first -> new HashSet<>())
+                        .add(source));
     }
 
     private void add(Role role, Use use, Table table, @Nullable Set<String> columns, @Nullable KeySource keys) {

@@ -23,16 +23,25 @@ public final class DependencyGraph {
     private final Map<String, List<Dependency>> dependencies;
     private final Map<String, Set<String>> querySpaces;
     private final List<Cascade> mappedCascades;
+    private final OwnSpaces ownSpaces;
+
+    /** The query spaces by which Hibernate knows each table and each role. */
+    private record OwnSpaces(Map<String, Set<String>> ofTables, Map<Role, Set<String>> ofRoles) {}
 
     /** @param querySpaces by table, the names under which cached queries may have read it; has every known table */
     private DependencyGraph(
-            List<Dependency> dependencies, Map<String, Set<String>> querySpaces, List<Cascade> mappedCascades) {
+            List<Dependency> dependencies,
+            Map<String, Set<String>> querySpaces,
+            List<Cascade> mappedCascades,
+            OwnSpaces ownSpaces) {
+        this.ownSpaces = ownSpaces;
         this.dependencies = dependencies.stream().distinct().collect(Collectors.groupingBy(Dependency::table));
         this.querySpaces = querySpaces;
         this.mappedCascades = mappedCascades;
     }
 
-    static DependencyGraph of(Metadata metadata, SessionFactoryImplementor factory, Set<Role> cached) {
+    static DependencyGraph of(
+            Metadata metadata, SessionFactoryImplementor factory, List<Dependency> all, Set<Role> cached) {
         SqlStringGenerationContext names = factory.getSqlStringGenerationContext();
         Map<String, Set<String>> own = new TreeMap<>();
         Stream.concat(
@@ -56,7 +65,6 @@ public final class DependencyGraph {
 
         // Hibernate does not count the tables of a subquery among the spaces of a query, so a change marks the role's
         // own.
-        List<Dependency> all = DependencyAnalyzer.analyze(metadata);
         Map<Role, Set<String>> ofRoles = all.stream()
                 .filter(each -> each.isPerEntry() || each.use() == Dependency.Use.ELEMENTS)
                 .collect(Collectors.groupingBy(
@@ -70,7 +78,36 @@ public final class DependencyGraph {
             }
         }
         return new DependencyGraph(
-                all.stream().filter(each -> cached.contains(each.role())).toList(), spaces, mappedCascades(metadata));
+                all.stream().filter(each -> cached.contains(each.role())).toList(),
+                spaces,
+                mappedCascades(metadata),
+                new OwnSpaces(own, ofRoles));
+    }
+
+    /** Returns a graph with further dependencies, and further query spaces by table. */
+    DependencyGraph with(Set<Dependency> more, Map<String, Set<String>> moreSpaces) {
+        Map<String, Set<String>> spaces = new TreeMap<>();
+        Stream.of(querySpaces, moreSpaces)
+                .forEach(part -> part.forEach((table, ofTable) ->
+                        spaces.computeIfAbsent(table, first -> new TreeSet<>()).addAll(ofTable)));
+        return new DependencyGraph(
+                Stream.concat(dependencies.values().stream().flatMap(List::stream), more.stream())
+                        .toList(),
+                spaces,
+                mappedCascades,
+                ownSpaces);
+    }
+
+    /** Returns the spaces of the queries that select a role. */
+    Set<String> spacesOf(Role role) {
+        return ownSpaces.ofRoles.getOrDefault(role, Set.of());
+    }
+
+    /** Returns the spaces of the queries that read a table because of this dependency. */
+    Set<String> spacesReading(Dependency dependency) {
+        return dependency.use() == Dependency.Use.SUBQUERY
+                ? spacesOf(dependency.role())
+                : ownSpaces.ofTables.getOrDefault(dependency.table(), Set.of());
     }
 
     private static List<Cascade> mappedCascades(Metadata metadata) {

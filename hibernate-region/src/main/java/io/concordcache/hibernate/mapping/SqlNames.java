@@ -1,9 +1,12 @@
 package io.concordcache.hibernate.mapping;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,6 +21,11 @@ public final class SqlNames {
     private static final Pattern TOKEN =
             Pattern.compile("(?s)'[^']*'|--[^\\n]*|/\\*.*?\\*/|\\{h-\\w+}|[(),]|(?:\\.|" + WORD.pattern() + ")++");
     private static final Pattern SKIPPED = Pattern.compile("--|/\\*|\\{|only$|lateral$");
+    private static final Pattern COMMON_TABLE = Pattern.compile("(?i)(?:\\bwith|\\brecursive|,)\\s*(" + WORD.pattern()
+            + ")\\s*(?:\\([^()]*\\)\\s*)?\\bas(?: not)?(?: materialized)?\\s*\\(");
+    private static final Pattern RELATION =
+            Pattern.compile("(?!\\d+$)(?:(?:" + WORD.pattern() + ")\\.){0,2}(?:" + WORD.pattern() + ")");
+    private static final Set<String> CALLS_WITH_FROM = Set.of("extract", "trim", "substring", "substr", "overlay");
 
     private SqlNames() {}
 
@@ -29,31 +37,68 @@ public final class SqlNames {
 
     /** Returns the {@linkplain #qualified qualified names} of all that an SQL fragment selects from. */
     public static Set<String> sources(String sql) {
-        Set<String> sources = new HashSet<>();
+        return sourcesIn(sql).stream().map(each -> qualified(each.group())).collect(Collectors.toSet());
+    }
+
+    /** Returns the tables and views that an SQL fragment selects from, as they are written. Omits functions and common table expressions. */
+    public static Set<String> relations(String sql) {
+        List<MatchResult> sources = sourcesIn(sql);
+        if (sources.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> omitted = COMMON_TABLE
+                .matcher(sql)
+                .results()
+                .map(each -> normalize(each.group(1)))
+                .collect(Collectors.toCollection(HashSet::new));
+        omitted.add("dual");
+        return sources.stream()
+                .filter(each -> !sql.startsWith("(", each.end()))
+                .map(MatchResult::group)
+                .filter(name -> RELATION.matcher(name).matches() && !omitted.contains(qualified(name)))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<MatchResult> sourcesIn(String sql) {
+        List<MatchResult> sources = new ArrayList<>();
         BitSet isInFrom = new BitSet(); // by depth
+        BitSet isInCall = new BitSet();
         int depth = 0;
         boolean expectsSource = false;
-        for (Matcher tokens = TOKEN.matcher(sql.toLowerCase(Locale.ROOT)); tokens.find(); ) {
-            String token = tokens.group();
+        String previous = "";
+        for (Matcher tokens = TOKEN.matcher(sql); tokens.find(); ) {
+            String token = tokens.group().toLowerCase(Locale.ROOT);
             switch (token) {
-                case "(" -> isInFrom.set(++depth, expectsSource);
+                case "(" -> {
+                    isInFrom.set(++depth, expectsSource);
+                    isInCall.set(depth, CALLS_WITH_FROM.contains(previous));
+                }
                 case ")" -> depth = Math.max(0, depth - 1);
                 case "," -> expectsSource = isInFrom.get(depth);
-                case "from", "join", "table" -> {
-                    isInFrom.set(depth);
-                    expectsSource = true;
+                case "from", "join", "straight_join", "table" -> {
+                    boolean isOperator = isInCall.get(depth) || previous.equals("distinct");
+                    if (!isOperator && (!token.equals("straight_join") || isInFrom.get(depth))) {
+                        isInFrom.set(depth);
+                        expectsSource = true;
+                    }
+                }
+                case "with", "values" -> { // after a source, WITH begins a hint or WITH ORDINALITY
+                    isInFrom.set(depth, isInFrom.get(depth) && !expectsSource);
+                    expectsSource = false;
                 }
                 case "select", "where", "group", "order" -> {
                     isInFrom.clear(depth);
+                    isInCall.clear(depth);
                     expectsSource = false;
                 }
                 default -> {
                     if (expectsSource && !SKIPPED.matcher(token).lookingAt()) {
-                        sources.add(qualified(token));
+                        sources.add(tokens.toMatchResult());
                         expectsSource = false;
                     }
                 }
             }
+            previous = token;
         }
         return sources;
     }

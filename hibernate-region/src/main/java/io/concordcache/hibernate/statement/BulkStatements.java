@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.QueryInternals;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.Assignments;
 import io.concordcache.hibernate.mapping.MappedTable;
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.transaction.ExecutableComments;
 import java.util.HashSet;
@@ -68,6 +69,15 @@ final class BulkStatements {
         columns.addAll(table.readOnly());
         columns.addAll(schema.computed().getOrDefault(table.name(), Set.of()));
         return List.of(new TableChange(table.name(), MutationType.UPDATE, isKnown ? columns : null));
+    }
+
+    /** Returns false if a statement evidently writes only other tables. It may declare a view just to invalidate that. */
+    static boolean mayTarget(JdbcOperationQuery statement, MappedTable table) {
+        List<String> targets = TARGET.matcher(code(statement))
+                .results()
+                .map(match -> SqlNames.normalize(match.group(1)))
+                .toList();
+        return targets.isEmpty() || targets.contains(table.name()) || targets.contains("ignore");
     }
 
     static boolean isPlainUpdate(JdbcOperationQuery statement) {

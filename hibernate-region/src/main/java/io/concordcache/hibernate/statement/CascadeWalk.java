@@ -154,7 +154,7 @@ final class CascadeWalk {
     }
 
     private Stream<Dependency> readersOf(TableChange change) {
-        return context.cache().mapping().graph().dependenciesOn(change.table()).stream()
+        return context.cache().database().graph().dependenciesOn(change.table()).stream()
                 .filter(each -> each.isAffectedBy(change));
     }
 }

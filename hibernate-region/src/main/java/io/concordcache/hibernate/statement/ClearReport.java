@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
@@ -47,12 +48,13 @@ public final class ClearReport {
         ClearReport report = new ClearReport(context);
         DatabaseSchema schema = Objects.requireNonNullElseGet(
                 context.database().schema(), () -> new DatabaseSchema(List.of(), Map.of(), Set.of()));
-        DependencyGraph graph = report.mapping.graph();
+        DependencyGraph graph = context.database().graph();
         CascadeGraph cascades = graph.cascades(schema.cascades());
         report.mapping.cachedRoles().forEach(report::checkKeys);
         for (String table : graph.tables()) {
             if (report.mapping.table(table).isPhysical()) {
                 graph.dependenciesOn(table).forEach(each -> report.checkDependency(each, schema));
+                report.checkWritesThroughView(table, cascades);
                 cascades.from(table).forEach(rule -> report.checkCascade(rule, cascades, schema));
             }
         }
@@ -115,7 +117,9 @@ public final class ClearReport {
         }
         KeySource keys = dependency.keys();
         String write = "a change of what it reads from " + dependency.table();
-        if (keys == null && dependency.use() == Dependency.Use.SUBQUERY) {
+        if (dependency.use() == Dependency.Use.VIEW) {
+            addViewReader(role, write + " through a view");
+        } else if (keys == null && dependency.use() == Dependency.Use.SUBQUERY) {
             add(
                     role,
                     ClearCause.SUBQUERY,
@@ -142,6 +146,29 @@ public final class ClearReport {
         }
     }
 
+    private void addViewReader(Role role, String write) {
+        add(
+                role,
+                ClearCause.SUBQUERY,
+                write,
+                "If that is frequent, do not cache this entity or collection, or name only the tables that matter in @Synchronize");
+    }
+
+    private void checkWritesThroughView(String table, CascadeGraph cascades) {
+        if (mapping.viewCandidates().isWritable(table)) {
+            for (Role role : context.database()
+                    .views()
+                    .readersBehind(table, MutationType.UPDATE, cascades)
+                    .roles()) {
+                add(
+                        role,
+                        ClearCause.SUBQUERY,
+                        "a write through the view " + table,
+                        "Write the entity of its table instead, or map the view as @Immutable");
+            }
+        }
+    }
+
     private void checkCascade(Cascade rule, CascadeGraph cascades, DatabaseSchema schema) {
         MappedTable parent = mapping.table(rule.cause().table());
         Set<String> referenced = rule.cause().columns();
@@ -159,11 +186,13 @@ public final class ClearReport {
         String write = (referenced == null ? "a delete from " : "a change of " + String.join(", ", referenced) + " in ")
                 + parent.name() + ", which cascades to " + child;
         for (TableChange change : cascades.closureOf(rule.effect())) {
-            for (Dependency reader : mapping.graph().dependenciesOn(change.table())) {
+            for (Dependency reader : context.database().graph().dependenciesOn(change.table())) {
                 if (!reader.isAffectedBy(change)) {
                     continue;
                 }
-                if (foreignKey.isEmpty()) {
+                if (reader.use() == Dependency.Use.VIEW) {
+                    addViewReader(reader.role(), write + ", and so reaches a view");
+                } else if (foreignKey.isEmpty()) {
                     add(
                             reader.role(),
                             ClearCause.CASCADE,

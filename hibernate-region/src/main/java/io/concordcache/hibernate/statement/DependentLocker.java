@@ -56,7 +56,11 @@ final class DependentLocker {
     }
 
     void lock() {
-        orClear(write.type() == MutationType.INSERT ? this::lockInsert : this::lockChange);
+        if (dependency.use() == Dependency.Use.VIEW) {
+            locks.lockAll(role, ClearCause.SUBQUERY);
+        } else {
+            orClear(write.type() == MutationType.INSERT ? this::lockInsert : this::lockChange);
+        }
     }
 
     private void orClear(Runnable locking) {

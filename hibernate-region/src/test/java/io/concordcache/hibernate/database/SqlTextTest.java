@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,35 @@ class SqlTextTest {
             """)
     void theSourcesOfAQuery(String sql, String sources) {
         assertThat(SqlNames.sources(sql)).containsExactlyInAnyOrder(sources.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            select extract(year from d), trim(both from (select e from a)) from "S"."B" where x is distinct from y | a "S"."B"
+            with c(x) as (select 1 from dual), d as (select 2 from A) select * from c, d, unnest(z) with ordinality u, b | A b
+            select straight_join x from (`d`.`a` straight_join `d`.`b`), (values (1), (y)) v limit 1, 2 | `d`.`a` `d`.`b`
+            """)
+    void theTablesAndViewsOfAQuery(String sql, String relations) {
+        assertThat(SqlNames.relations(sql)).containsExactlyInAnyOrder(relations.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            UPDATE ONLY app."A" set x = 1; update own set x = 1; update audit.b set x = 1          | UPDATE:a
+            insert into a(x) values (1); insert into b values (1) on conflict do update set x = 2 | INSERT:a UPDATE:b
+            insert ignore into `a` set x = 1 on duplicate key update y = 2; delete z from b z      | UPDATE:a DELETE:b
+            select 1 from c for update nowait; raise 'update d'; truncate table a -- delete from e | UPDATE:a
+            execute 'delete from a where id = $1' using old.id; perform app.helper(1)              | DELETE:a UPDATE:m
+            """)
+    void theTablesThatATriggerWrites(String source, String writes) {
+        TriggerSources sources = new TriggerSources();
+        sources.addTrigger("t", "own", source);
+        sources.addRoutine("helper", "perform helper(2); refresh materialized view concurrently m");
+
+        assertThat(sources.examine(Set.of("app")))
+                .flatMap(Trigger::writes)
+                .map(write -> write.type() + ":" + write.table())
+                .containsExactlyInAnyOrder(writes.split(" "));
     }
 
     @ParameterizedTest

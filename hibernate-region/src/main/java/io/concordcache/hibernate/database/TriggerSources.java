@@ -1,0 +1,99 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.TableChange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the source of triggers and routines, and finds the tables that each trigger evidently writes. Serves one reading. */
+final class TriggerSources {
+    private static final String NAME = "(?:\"[^\"]+\"|`[^`]+`|[\\p{L}\\p{N}_$]+)";
+    private static final Pattern COMMENT = Pattern.compile("(?s)('[^']*')|--[^\\n]*|/\\*.*?\\*/");
+    private static final Pattern LITERAL = Pattern.compile("'[^']*'");
+    private static final Pattern DYNAMIC_SQL = Pattern.compile("\\bexecute\\b");
+    private static final Pattern WRITE = Pattern.compile(
+            "\\b(insert(?: ignore)? into|(?:replace|merge) into|delete(?: \\S+)? from|truncate(?: table)?"
+                    + "|(?<!\\b(?:for|key|do) )update(?: ignore)?|refresh materialized view(?: concurrently)?)"
+                    + " (?:only )?(?:(" + NAME + ")\\.)?(" + NAME + ")");
+    private static final Pattern UPSERT = Pattern.compile("[^;]*\\b(?:do|duplicate key) update\\b");
+    private static final Pattern CALL = Pattern.compile("\\b(?:call (?:\\S+\\.)?([\\w$]+)|([\\w$]+)[\"`]? ?\\()");
+
+    private record Source(String name, String table, String code) {}
+
+    private final List<Source> triggers = new ArrayList<>();
+    private final Map<String, List<String>> routines = new HashMap<>();
+
+    /** @param source null if it is hidden */
+    void addTrigger(String name, String table, @Nullable String source) {
+        if (source != null) {
+            triggers.add(new Source(name, SqlNames.normalize(table), source));
+        }
+    }
+
+    /** @param source null if it is hidden */
+    void addRoutine(String name, @Nullable String source) {
+        if (source != null) {
+            routines.computeIfAbsent(SqlNames.normalize(name), first -> new ArrayList<>())
+                    .add(source);
+        }
+    }
+
+    boolean hasTriggers() {
+        return !triggers.isEmpty();
+    }
+
+    /** @param schemas those of the application's tables. An audit trail often has tables of the same names in another */
+    Set<Trigger> examine(Set<String> schemas) {
+        Set<String> own = schemas.stream().map(SqlNames::normalize).collect(Collectors.toSet());
+        Set<Trigger> found = new HashSet<>();
+        for (Source each : triggers) {
+            Set<TableChange> writes = new HashSet<>();
+            collect(each.code, own, new HashSet<>(), writes);
+            writes.removeIf(write -> write.table().equals(each.table));
+            if (!writes.isEmpty()) {
+                found.add(new Trigger(each.name, each.table, writes));
+            }
+        }
+        return found;
+    }
+
+    private void collect(String source, Set<String> schemas, Set<String> called, Set<TableChange> writes) {
+        String code = codeOf(source);
+        for (Matcher write = WRITE.matcher(code); write.find(); ) {
+            if (write.group(2) == null || schemas.contains(SqlNames.normalize(write.group(2)))) {
+                writes.add(new TableChange(
+                        SqlNames.normalize(write.group(3)), typeOf(write.group(1), code.substring(write.end())), null));
+            }
+        }
+        for (Matcher call = CALL.matcher(code); call.find(); ) {
+            String name = call.group(call.group(1) == null ? 2 : 1);
+            if (called.add(name)) {
+                routines.getOrDefault(name, List.of()).forEach(routine -> collect(routine, schemas, called, writes));
+            }
+        }
+    }
+
+    /** Keeps string literals only where they may be run. */
+    private static String codeOf(String source) {
+        String code = COMMENT.matcher(source.toLowerCase(Locale.ROOT)).replaceAll(" $1");
+        String plain = LITERAL.matcher(code).replaceAll("''");
+        return (DYNAMIC_SQL.matcher(plain).find() ? code : plain).replaceAll("\\s+", " ");
+    }
+
+    private static MutationType typeOf(String keywords, String rest) {
+        if (keywords.startsWith("insert") && !UPSERT.matcher(rest).lookingAt()) {
+            return MutationType.INSERT;
+        }
+        return keywords.startsWith("delete") ? MutationType.DELETE : MutationType.UPDATE;
+    }
+}

@@ -1,0 +1,138 @@
+package io.concordcache.hibernate.mapping;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.model.naming.Identifier;
+import org.hibernate.boot.model.relational.QualifiedTableName;
+import org.hibernate.cache.spi.access.AccessType;
+import org.hibernate.dialect.MySQLDialect;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.RootClass;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the mapping says about each name that it reads from, of which only the database knows whether it is a view. Names are
+ * {@linkplain SqlNames normalized}. Immutable.
+ */
+public final class ViewCandidates {
+    private final Map<String, Readers> readers = new HashMap<>();
+    private final Map<String, Set<String>> declared = new HashMap<>();
+    private final Set<String> declaringRoles = new HashSet<>();
+    private final Set<String> writable = new HashSet<>();
+    private final Set<QualifiedTableName> unmapped = new HashSet<>();
+
+    ViewCandidates(
+            Metadata metadata,
+            SessionFactoryImplementor factory,
+            DependencyAnalyzer.Result analysis,
+            DependencyGraph graph,
+            Set<Role> cached) {
+        Set<String> undeclared = new HashSet<>();
+        for (RootClass root : Bindings.roots(metadata).toList()) {
+            List<String> tables = Bindings.tables(root).map(Bindings::name).toList();
+            Stream<String> named =
+                    root.getSubclassClosure().stream().flatMap(each -> each.getSynchronizedTables().stream());
+            if (!declare(root.getEntityName(), tables, named)) {
+                undeclared.addAll(tables);
+            }
+            if (root.isMutable()
+                    && !AccessType.READ_ONLY.getExternalName().equals(root.getCacheConcurrencyStrategy())) {
+                writable.addAll(tables);
+            }
+        }
+        for (Collection each : metadata.getCollectionBindings()) {
+            List<String> tables = each.isOneToMany() ? List.of() : List.of(Bindings.name(each.getCollectionTable()));
+            if (!declare(each.getRole(), tables, each.getSynchronizedTables().stream()) && !each.isInverse()) {
+                undeclared.addAll(tables);
+            }
+            if (each.isMutable() && !each.isInverse()) {
+                writable.addAll(tables);
+            }
+        }
+        declared.keySet().removeAll(undeclared);
+
+        boolean cachesQueries = factory.getSessionFactoryOptions().isQueryCacheEnabled();
+        for (Dependency each : analysis.dependencies()) {
+            addReader(each.table(), each.role(), cached, graph.spacesReading(each));
+        }
+        analysis.unmappedSources().forEach((role, sources) -> {
+            if (!declaringRoles.contains(role.name()) && (cachesQueries || cached.contains(role))) {
+                for (String source : sources) {
+                    addReader(SqlNames.normalize(source), role, cached, graph.spacesOf(role));
+                    unmapped.add(parse(source, factory));
+                }
+            }
+        });
+    }
+
+    /** Returns whether the entity or collection has {@code @Synchronize}. */
+    private boolean declare(String role, List<String> ownTables, Stream<String> synchronizedTables) {
+        Set<String> named = synchronizedTables.map(SqlNames::normalize).collect(Collectors.toSet());
+        if (!named.isEmpty()) {
+            declaringRoles.add(role);
+            ownTables.forEach(table ->
+                    declared.computeIfAbsent(table, first -> new HashSet<>()).addAll(named));
+        }
+        return !named.isEmpty();
+    }
+
+    private void addReader(String table, Role role, Set<Role> cached, Set<String> spaces) {
+        if (!declaringRoles.contains(role.name()) && !declared.containsKey(table)) {
+            Readers ofTable = readers.computeIfAbsent(table, first -> new Readers(new HashSet<>(), new HashSet<>()));
+            ofTable.spaces().addAll(spaces);
+            if (cached.contains(role)) {
+                ofTable.roles().add(role);
+            }
+        }
+    }
+
+    private static QualifiedTableName parse(String source, SessionFactoryImplementor factory) {
+        String[] parts = source.split("\\.", -1);
+        Identifier qualifier = part(parts, 2);
+        Identifier name = Identifier.toIdentifier(parts[parts.length - 1]);
+        return factory.getJdbcServices().getDialect() instanceof MySQLDialect
+                ? new QualifiedTableName(qualifier, null, name)
+                : new QualifiedTableName(part(parts, 3), qualifier, name);
+    }
+
+    private static @Nullable Identifier part(String[] parts, int fromEnd) {
+        return parts.length < fromEnd ? null : Identifier.toIdentifier(parts[parts.length - fromEnd]);
+    }
+
+    /** Returns the names in formulas, restrictions, subselects and loaders that nothing maps. */
+    public Set<QualifiedTableName> unmapped() {
+        return unmapped;
+    }
+
+    /** Returns what follows the tables of a view with this name. That excludes all for which {@code @Synchronize} decides. */
+    Readers readersOf(String name) {
+        return readers.getOrDefault(name, Readers.NONE);
+    }
+
+    /** Returns the readers of some names, each of which may turn out to be a view. */
+    public Readers readersOf(Stream<String> names) {
+        return Readers.union(names.map(this::readersOf));
+    }
+
+    /** Returns the tables that {@code @Synchronize} names, or null unless all entities and collections on this name have it. */
+    @Nullable
+    Set<String> declaredTablesOf(String name) {
+        return declared.get(name);
+    }
+
+    boolean hasSynchronize(Role role) {
+        return declaringRoles.contains(role.name());
+    }
+
+    /** Returns whether an entity or collection that can be updated is mapped to this name, which is rare for a view. */
+    public boolean isWritable(String name) {
+        return writable.contains(name);
+    }
+}

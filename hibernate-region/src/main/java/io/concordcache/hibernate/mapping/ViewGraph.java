@@ -1,0 +1,127 @@
+package io.concordcache.hibernate.mapping;
+
+import io.concordcache.hibernate.compat.MutationType;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Joins the mapping with the views of one schema, in both directions: a view follows its tables, and a write through it changes them. Immutable. */
+public final class ViewGraph {
+    private final CacheMapping mapping;
+    private final ViewCandidates candidates;
+    private final DependencyGraph graph;
+
+    /** The views that each dependency comes from. */
+    private final Map<Dependency, Set<String>> origins = new HashMap<>();
+
+    /** The tables that a write through a view may change, by the {@linkplain #keyOf view}. */
+    private final Map<String, Set<String>> written = new HashMap<>();
+
+    private final Map<String, Readers> incomplete = new HashMap<>();
+
+    /** @param views by their {@linkplain SqlNames#qualified qualified names} in the mapping */
+    public ViewGraph(CacheMapping mapping, Map<String, View> views) {
+        this.mapping = mapping;
+        candidates = mapping.viewCandidates();
+        Map<String, Set<String>> spaces = new HashMap<>();
+        views.forEach((qualified, view) -> {
+            String name = SqlNames.normalize(qualified);
+            Readers readers = readersOf(qualified);
+            for (String table : view.tables()) {
+                spaces.computeIfAbsent(table, first -> new HashSet<>()).addAll(readers.spaces());
+                readers.roles()
+                        .forEach(role -> origins.computeIfAbsent(
+                                        new Dependency(role, Dependency.Use.VIEW, table, null, null),
+                                        first -> new HashSet<>())
+                                .add(name));
+            }
+            if (!view.isComplete()) {
+                incomplete.put(qualified, readers);
+            }
+            written.put(keyOf(qualified), writtenThrough(name, view));
+        });
+        graph = views.isEmpty() ? mapping.graph() : mapping.graph().with(origins.keySet(), spaces);
+    }
+
+    /** A view may have the name of its table, in another schema. */
+    private boolean isAmbiguous(String name) {
+        MappedTable table = mapping.table(name);
+        return table.isPhysical() && table.sqlName() == null;
+    }
+
+    private String keyOf(String sqlName) {
+        String name = SqlNames.normalize(sqlName);
+        return isAmbiguous(name) ? SqlNames.qualified(sqlName) : name;
+    }
+
+    private Readers readersOf(String qualified) {
+        String name = SqlNames.normalize(qualified);
+        Readers all = candidates.readersOf(name);
+        return isAmbiguous(name)
+                ? new Readers(
+                        all.roles().stream()
+                                .filter(role -> mapping.sourcesOf(role).contains(qualified))
+                                .collect(Collectors.toSet()),
+                        all.spaces().stream()
+                                .filter(space -> !SqlNames.normalize(space).equals(name)
+                                        || SqlNames.qualified(space).equals(qualified))
+                                .collect(Collectors.toSet()))
+                : all;
+    }
+
+    private Set<String> writtenThrough(String name, View view) {
+        Set<String> declared = candidates.declaredTablesOf(name);
+        Set<String> tables = new HashSet<>(declared == null ? view.tables() : declared);
+        if (view.isComplete()) {
+            tables.retainAll(view.tables());
+        }
+        tables.remove(name);
+        return tables;
+    }
+
+    /** Returns the dependencies of the mapping and those through views. */
+    public DependencyGraph graph() {
+        return graph;
+    }
+
+    /** Returns the readers of each view that may have further tables, by its qualified name. */
+    public Map<String, Readers> incomplete() {
+        return incomplete;
+    }
+
+    /** Returns the tables that a write to this name may change besides; none unless it is a view. */
+    public Set<String> tablesBehind(String sqlName) {
+        return written.isEmpty() ? Set.of() : written.getOrDefault(keyOf(sqlName), Set.of());
+    }
+
+    /**
+     * Returns what a write through a view changes in the view's tables, and by their cascades. Which table, rows and columns it reaches is unknown.
+     * The view's own readers are left to the write itself, which knows their keys.
+     */
+    public Readers readersBehind(String sqlName, MutationType type, CascadeGraph cascades) {
+        String view = SqlNames.normalize(sqlName);
+        return Readers.union(tablesBehind(sqlName).stream()
+                .map(table -> new TableChange(table, type, null))
+                .flatMap(direct -> cascades.closureOf(direct).stream().map(change -> {
+                    Stream<Dependency> affected = graph.dependenciesOn(change.table()).stream()
+                            .filter(each -> each.isAffectedBy(change))
+                            .filter(each -> !change.equals(direct) || !comesOnlyFrom(view, each));
+                    return new Readers(
+                            affected.map(Dependency::role).collect(Collectors.toSet()),
+                            graph.querySpacesOf(change.table()));
+                })));
+    }
+
+    private boolean comesOnlyFrom(String view, Dependency dependency) {
+        if (dependency.use() == Dependency.Use.VIEW) {
+            return Set.of(view).equals(origins.get(dependency));
+        }
+        return dependency.isOnWholeTable()
+                && (candidates.hasSynchronize(dependency.role()) || candidates.declaredTablesOf(view) != null)
+                && graph.dependenciesOn(view).stream()
+                        .anyMatch(each -> each.role().equals(dependency.role()));
+    }
+}
