@@ -101,7 +101,8 @@ class ArchitectureTest {
             .whereLayer("outbox")
             .mayOnlyAccessLayers("compat", "database", "config", "store")
             .whereLayer("verify")
-            .mayOnlyAccessLayers("compat", "mapping", "config", "codec", "store", "transaction", "region", "access")
+            .mayOnlyAccessLayers(
+                    "compat", "mapping", "config", "codec", "store", "transaction", "region", "read", "access")
             .whereLayer("change")
             .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "region")
             .whereLayer("mapping")

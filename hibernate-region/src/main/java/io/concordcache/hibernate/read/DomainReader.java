@@ -15,6 +15,7 @@ import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,16 @@ public final class DomainReader {
         boolean isCertain = session instanceof EventSource
                 && !entity.getBytecodeEnhancementMetadata().isEnhancedForLazyLoading();
         return isCertain || Callers.isTransienceCheck();
+    }
+
+    /** Returns whether the statement that follows a miss may also read entities or collections that have entries of their own. */
+    public static boolean missReadsOtherEntries(
+            CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        CollectionPersister collection = key.collection();
+        return isNaturalId(key)
+                || role.references().hasEager()
+                || FetchPlans.affect(session, key.entity())
+                || (collection != null && session.getLoadQueryInfluencers().effectiveSubselectFetchEnabled(collection));
     }
 
     private static boolean isNaturalId(RegionKey key) {

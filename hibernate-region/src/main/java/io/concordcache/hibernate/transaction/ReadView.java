@@ -220,19 +220,35 @@ public final class ReadView {
     }
 
     /** Asks all that loads depend on now, because a driver that streams rows accepts no other statement. */
-    @SuppressWarnings("ReferenceEquality") // one handle of the pool
     void beforeQuery(Connection connection) {
         hasQueried = true;
+        examine(connection);
+        hasReadUncommitted |= isolation.readsUncommitted();
+        if (hasReadUncommitted) {
+            warnOfNoHits("At READ UNCOMMITTED, mutable data is read from the database, and no load is cached");
+        }
+    }
+
+    /** Finds out whether the next query would go to a replica. That acquires the connection, as the query would. */
+    public void examineServer() {
+        if (!database.settings().replicaLag().isZero()) {
+            examine(ConnectionObserver.connectionOf(session));
+        }
+    }
+
+    /** Releases the connection if Hibernate does so after each statement, because no query has followed {@link #examineServer}. */
+    public void afterOmittedQuery() {
+        session.getJdbcCoordinator().getLogicalConnection().afterStatement();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one handle of the pool
+    private void examine(Connection connection) {
         if (connection != examined && !database.settings().replicaLag().isZero()) {
             server = roleOf(connection);
             examined = server == ServerRole.UNKNOWN ? null : connection;
             if (server == ServerRole.REPLICA) {
                 database.warnOnce().accept(REPLICA);
             }
-        }
-        hasReadUncommitted |= isolation.readsUncommitted();
-        if (hasReadUncommitted) {
-            warnOfNoHits("At READ UNCOMMITTED, mutable data is read from the database, and no load is cached");
         }
     }
 
@@ -281,6 +297,15 @@ public final class ReadView {
         }
         isolation.confirm();
         return database.settings().isolation() == DatabaseSettings.Handling.RESPECT && !rule().hasSnapshot();
+    }
+
+    /** Returns whether some hit might be newer than what a query would read now. */
+    public boolean mayLagBehindHits() {
+        return isOnReplica()
+                || (database.settings().isolation() == DatabaseSettings.Handling.IGNORE
+                        && mayHaveSnapshot
+                        && (isImplicit || session.isTransactionInProgress())
+                        && isolation.actualRule().hasSnapshot());
     }
 
     /** Returns whether data that can change may come from the cache now. */

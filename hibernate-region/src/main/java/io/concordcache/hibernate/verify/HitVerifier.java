@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.GeneratedSelect;
@@ -8,9 +9,11 @@ import io.concordcache.hibernate.compat.ResultShape;
 import io.concordcache.hibernate.config.VerifySettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.UnverifiedReason;
+import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
@@ -115,7 +118,7 @@ public final class HitVerifier implements HitSampler {
         return query.sample != null || settings.isTrial();
     }
 
-    /** Returns null, and counts the reason, if the session's next statement cannot prove the entry wrong. */
+    /** Returns null, and counts the reason, if the session's next statement cannot prove the entry wrong, or may give an older answer. */
     private @Nullable Sample take(SharedSessionContractImplementor session, Hit hit, Sample.Subject subject) {
         TransactionSync transaction = TransactionSync.of(session);
         if (!allowsComparison(transaction)) {
@@ -125,11 +128,27 @@ public final class HitVerifier implements HitSampler {
             return null;
         }
         Sample sample = read(transaction, hit, subject, transaction.view()::showsLatestCommits);
-        if (sample != null && !sample.isShownTo(transaction)) {
+        if (sample != null && !(settings.isTrial() ? sample.isShownTo(transaction) : keepsAnswer(session, sample))) {
             hit.counters().unverifiedHit(UnverifiedReason.SNAPSHOT);
             return null;
         }
         return sample;
+    }
+
+    /** Returns whether the load that replaces a hit shows that entry's state, and no older state of other entries than their hits would. */
+    private boolean keepsAnswer(SharedSessionContractImplementor session, Sample sample) {
+        TransactionSync transaction = TransactionSync.of(session);
+        ReadView view = transaction.view();
+        view.examineServer();
+        boolean keeps = sample.isShownTo(transaction)
+                && !(sample.subject() instanceof Sample.State state
+                        && view.mayLagBehindHits()
+                        && DomainReader.missReadsOtherEntries(
+                                DomainAccess.of(context.sessionFactory(), state.role()), session, state.key()));
+        if (!keeps) {
+            view.afterOmittedQuery();
+        }
+        return keeps;
     }
 
     /** A change by JDBC may still be rolled back, so it proves no entry wrong. But a test must fail, because its hit would ignore the change. */
