@@ -120,7 +120,7 @@ final class SessionFactoryCache implements RegionContext {
                 ReplicaDetector.withSharedAnswers(),
                 new FlushedKeys(settings.lockTimeout()),
                 this::warnOnce);
-        keys = new KeyCodec(values::keyMarshaller);
+        keys = new KeyCodec(values::keyMarshaller, values.roundTrips());
         verifier = settings.verify().isEnabled()
                 ? new HitVerifier(
                         this,
@@ -195,7 +195,9 @@ final class SessionFactoryCache implements RegionContext {
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));
-        sessionFactory().getMappingMetamodel().forEachEntityDescriptor(CacheEntryGuard::install);
+        sessionFactory()
+                .getMappingMetamodel()
+                .forEachEntityDescriptor(entity -> CacheEntryGuard.install(entity, values.roundTrips()::keepsState));
         FlushPlanDecorators.install(sessionFactory(), invalidator);
         PersistObserver.install(
                 sessionFactory(),

@@ -21,6 +21,7 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
 import org.hibernate.internal.util.SerializationHelper;
 
 /** The operations of {@link CostTest}, on a single node and on a client. */
@@ -43,6 +44,7 @@ public final class CostProgram implements CostMeter.Program {
             try (SessionFactory factory = open("concord://" + address)) {
                 measureHibernate(meter, "hibernate-client", factory);
             }
+            measureJson(meter);
             AnnotatedHit cdi = new AnnotatedHit();
             AnnotatedHit.Next keys = new AnnotatedHit.Next();
             cdi.start();
@@ -110,6 +112,34 @@ public final class CostProgram implements CostMeter.Program {
                 "STATELESS_UPDATE",
                 settle,
                 run -> factory.inStatelessTransaction(session -> session.update(session.get(Item.class, 0L))));
+    }
+
+    private static void measureJson(CostMeter meter) {
+        try (SessionFactory factory = new Configuration()
+                .addAnnotatedClass(Offer.class)
+                .setProperty("hibernate.connection.url", "jdbc:h2:mem:" + UUID.randomUUID())
+                .setProperty("hibernate.hbm2ddl.auto", "create")
+                .setProperty("hibernate.cache.region.factory_class", "concord")
+                .setProperty("hibernate.cache.use_query_cache", "true")
+                .setProperty("hibernate.cache.concord.read-timeout", "1m")
+                .buildSessionFactory()) {
+            factory.inTransaction(session -> session.persist(new Offer()));
+            Runnable evict = () -> factory.getCache().evictAllRegions();
+            meter.measure(
+                    "hibernate-single-node",
+                    "COLD_FIND_OF_JSON",
+                    evict,
+                    run -> factory.inSession(session -> session.find(Offer.class, 0L)));
+            meter.measure(
+                    "hibernate-single-node",
+                    "COLD_QUERY_OF_JSON",
+                    evict,
+                    run -> factory.inSession(session -> session.createSelectionQuery(
+                                    "select terms from Offer where id = :id", Object.class)
+                            .setParameter("id", 0L)
+                            .setCacheable(true)
+                            .list()));
+        }
     }
 
     private static void measureCanaries(CostMeter meter, SessionFactory factory) {

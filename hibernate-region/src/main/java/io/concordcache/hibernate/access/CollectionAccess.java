@@ -8,8 +8,11 @@ import io.concordcache.hibernate.transaction.CollectionOwners;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.marshal.copy.OmittedFields;
 import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +30,7 @@ import org.hibernate.event.spi.InitializeCollectionEvent;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the element identifiers or values of collections. A change removes the collection's entry. */
@@ -116,11 +120,36 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
             }
             return origin.trustsEmpty(role().name(), loaderSql());
         }
-        return switch (origin.coverageOf(role().name(), loaderSql())) {
+        boolean isComplete = switch (origin.coverageOf(role().name(), loaderSql())) {
             case EXACT -> true;
             case REPEATED -> context().values().areDistinct(elements);
             case PARTIAL -> false;
         };
+        return isComplete && (!OmittedFields.existIn(elements) || keepsData(session, key));
+    }
+
+    /** Tests the elements and map keys in the session, because those of the entry may already have lost their fields. */
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    private boolean keepsData(SharedSessionContractImplementor session, RegionKey key) {
+        CollectionPersister role = Objects.requireNonNull(key.collection());
+        PersistentCollection<?> collection =
+                session.getPersistenceContextInternal().getCollection(new CollectionKey(role, key.id()));
+        if (collection == null) {
+            return false;
+        }
+        for (Iterator<?> entries = collection.entries(role); entries.hasNext(); ) {
+            Object entry = entries.next();
+            if (!keepsData(session, role.getElementType(), collection.getElement(entry))
+                    || (collection instanceof Map
+                            && !keepsData(session, role.getIndexType(), ((Map.Entry<?, ?>) entry).getKey()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean keepsData(SharedSessionContractImplementor session, Type type, @Nullable Object value) {
+        return context().values().roundTrips().keepsState(type, value, type.disassemble(value, session, null), session);
     }
 
     @Override

@@ -329,6 +329,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
+        if (((RegionKey) key).losesData()) {
+            return false;
+        }
         if (!isCacheable(key)) {
             context()
                     .warnOnce(

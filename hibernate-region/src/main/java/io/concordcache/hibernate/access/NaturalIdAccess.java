@@ -65,12 +65,21 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object id) {
         PersistenceContext entities = session.getPersistenceContextInternal();
-        Object entity = entities.getEntity(session.generateEntityKey(
-                id, session.getFactory().getMappingMetamodel().getEntityDescriptor(role().name())));
+        Object entity = entities.getEntity(session.generateEntityKey(id, entity(session)));
         EntityEntry entry = entity == null ? null : entities.getEntry(entity);
-        return entry == null
+        boolean isTrusted = entry == null
                 || entry.getStatus() != Status.LOADING
                 || TransactionSync.of(session).origin().trustsEntity(role().name(), loaderSql());
+        return isTrusted && keepsData(session, id);
+    }
+
+    /** Hibernate caches the id object itself, and not its parts. */
+    private boolean keepsData(SharedSessionContractImplementor session, Object id) {
+        return context().values().roundTrips().keepsObject(entity(session).getIdentifierType(), id, session);
+    }
+
+    private EntityPersister entity(SharedSessionContractImplementor session) {
+        return session.getFactory().getMappingMetamodel().getEntityDescriptor(role().name());
     }
 
     @Override
@@ -81,7 +90,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public boolean afterInsert(SharedSessionContractImplementor session, Object key, Object value) {
-        return cachesWrites() && fill(session, key, ifExact(key, value, MutationType.INSERT));
+        return cachesWrites() && fill(session, key, ifExact(session, key, value, MutationType.INSERT));
     }
 
     @Override
@@ -95,7 +104,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     public boolean afterUpdate(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable SoftLock lock) {
-        return fill(session, key, ifExact(key, value, MutationType.UPDATE));
+        return fill(session, key, ifExact(session, key, value, MutationType.UPDATE));
     }
 
     /**
@@ -120,10 +129,12 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
         }
     }
 
-    private @Nullable Object ifExact(Object key, Object id, MutationType type) {
+    private @Nullable Object ifExact(
+            SharedSessionContractImplementor session, Object key, Object id, MutationType type) {
         return ColumnType.mayRound(((RegionKey) key).id())
                         || context().database().schema() == null
                         || context().database().roles().isRewritten(role(), type)
+                        || !keepsData(session, id)
                 ? null
                 : id;
     }

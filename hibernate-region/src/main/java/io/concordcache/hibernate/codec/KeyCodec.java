@@ -6,9 +6,11 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.copy.OmittedFields;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -29,10 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyCodec {
     private final Supplier<Marshaller> marshaller;
+    private final RoundTripCheck roundTrips;
     private final Map<String, byte[]> roles = new ConcurrentHashMap<>();
 
-    public KeyCodec(Supplier<Marshaller> marshaller) {
+    public KeyCodec(Supplier<Marshaller> marshaller, RoundTripCheck roundTrips) {
         this.marshaller = marshaller;
+        this.roundTrips = roundTrips;
     }
 
     public RegionKey ofEntity(
@@ -62,9 +66,12 @@ public final class KeyCodec {
         return encode('C', persister.getRole(), tenant, parts);
     }
 
-    private static Object disassemble(Object id, Type type, SessionFactoryImplementor factory) {
+    private Object disassemble(Object id, Type type, SessionFactoryImplementor factory) {
         try {
-            return type.disassemble(id, factory);
+            Object parts = type.disassemble(id, factory);
+            return !OmittedFields.existIn(parts) || roundTrips.keepsState(type, id, parts, null)
+                    ? parts
+                    : RegionKey.LOST_PARTS;
         } catch (RuntimeException e) {
             return RegionKey.NO_PARTS;
         }
@@ -84,13 +91,29 @@ public final class KeyCodec {
     public RegionKey ofNaturalId(Object values, EntityPersister persister, SharedSessionContractImplementor session) {
         NaturalIdCollector parts = new NaturalIdCollector();
         persister.getNaturalIdMapping().addToCacheKey(parts, values, session);
-        Object[] flat = parts.values.toArray();
+        Object[] collected = parts.values.toArray();
+        Object flat = keepsNaturalId(values, collected, persister, session) ? collected : RegionKey.LOST_PARTS;
         return new RegionKey(
                 encode('N', persister.getRootEntityName(), session.getTenantIdentifier(), flat),
                 values,
                 flat,
                 null,
                 null);
+    }
+
+    private boolean keepsNaturalId(
+            Object values, Object[] parts, EntityPersister persister, SharedSessionContractImplementor session) {
+        if (!OmittedFields.existIn(parts)) {
+            return true;
+        }
+        List<Boolean> results = new ArrayList<>();
+        persister
+                .getNaturalIdMapping()
+                .forEachJdbcValue(
+                        values,
+                        (index, value, type) -> results.add(roundTrips.keepsParameter(type, value, session)),
+                        session);
+        return !results.contains(false);
     }
 
     /** Returns the key of a table's timestamp. */

@@ -13,6 +13,9 @@ public final class RegionKey {
     /** Stands in for an identifier that Hibernate cannot disassemble. */
     static final Object NO_PARTS = new Object[0];
 
+    /** Stands in for an identifier or natural id that would lose data, and so share its bytes with others. */
+    static final Object LOST_PARTS = new Object[0];
+
     private final Bytes bytes;
     private final Object origin;
 
@@ -54,7 +57,12 @@ public final class RegionKey {
 
     /** Returns false if the bytes do not identify a row, so that nothing may be stored under them. */
     public boolean isCacheable() {
-        return parts != NO_PARTS;
+        return parts != NO_PARTS && parts != LOST_PARTS;
+    }
+
+    /** Returns whether the key is not cacheable because of a lost field, which {@link RoundTripCheck} has reported. */
+    public boolean losesData() {
+        return parts == LOST_PARTS;
     }
 
     public Object id() {

@@ -7,7 +7,9 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.GraphOptions;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
@@ -69,6 +71,7 @@ public final class ValueCodec {
     private final Supplier<SessionFactoryImplementor> factory;
     private final QueryResultConverter results;
     private final String writer;
+    private final RoundTripCheck roundTrips;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile @Nullable StandardMarshaller marshaller;
     private volatile @Nullable Marshaller keyMarshaller;
@@ -87,6 +90,11 @@ public final class ValueCodec {
         this.results = results;
         this.filters = filters;
         this.factory = factory;
+        roundTrips = new RoundTripCheck(this::marshaller, factory, warning -> {
+            if (isNewWarning(warning)) {
+                LOG.warn(warning);
+            }
+        });
         // Cached state is not compatible across minor versions of Hibernate.
         writer = FORMAT + "|" + HibernateVersion.majorMinor() + "|" + namespace + (structured ? "|structured|" : "|");
     }
@@ -102,6 +110,11 @@ public final class ValueCodec {
         return crc.getValue();
     }
 
+    /** Returns the check that a value or key must pass before it is encoded. */
+    public RoundTripCheck roundTrips() {
+        return roundTrips;
+    }
+
     /** Returns the marshaller. It is created on first use, when all entities are known. */
     public StandardMarshaller marshaller() {
         StandardMarshaller known = marshaller;
@@ -112,8 +125,10 @@ public final class ValueCodec {
                     UNFETCHED,
                     results.storedClass().getName());
             ClassFilter filter = filters.get().create(patterns, attributeTypes(factory.get()));
-            known = new StandardMarshaller(
-                    filter, new HibernateClassLoader(factory.get()), StandardMarshaller.DEFAULT_MAX_DEPTH);
+            known = MarshalInternals.with(
+                    new StandardMarshaller(
+                            filter, new HibernateClassLoader(factory.get()), StandardMarshaller.DEFAULT_MAX_DEPTH),
+                    GraphOptions.CHECKED_BY_CALLER);
             marshaller = known;
         }
         return known;

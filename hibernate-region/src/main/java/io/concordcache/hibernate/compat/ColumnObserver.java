@@ -6,18 +6,24 @@ import java.lang.reflect.Proxy;
 import java.sql.CallableStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.internal.FilterImpl;
+import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcParameterBinding;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.results.spi.ResultsConsumer;
 import org.hibernate.type.descriptor.ValueExtractor;
 import org.hibernate.type.descriptor.WrapperOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the mutable values that a query reads from the database for the query cache, before the application gets them. */
+/** Reports the mutable values of a cacheable query: its parameters, and what it reads from the database, before the application gets that. */
 final class ColumnObserver {
     private ColumnObserver() {}
 
@@ -26,17 +32,27 @@ final class ColumnObserver {
         return arguments != null
                 && arguments.length > 2
                 && arguments[2] instanceof ExecutionContext execution
-                && Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled());
+                && Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
+                && execution
+                        .getSession()
+                        .getFactory()
+                        .getSessionFactoryOptions()
+                        .isQueryCacheEnabled();
     }
 
-    /** @param listener is called on the session's thread */
-    static JdbcSelectExecutor decorate(JdbcSelectExecutor executor, BiConsumer<ExecutionContext, Object> listener) {
+    /** @param listeners returns null for a session factory with another cache */
+    static JdbcSelectExecutor decorate(
+            JdbcSelectExecutor executor, Function<SessionFactoryImplementor, @Nullable StatementListener> listeners) {
         InvocationHandler handler = (proxy, method, arguments) -> {
             if (arguments != null && arguments.length > 2 && arguments[2] instanceof ExecutionContext execution) {
+                StatementListener listener =
+                        listeners.apply(execution.getSession().getFactory());
                 int last = arguments.length - 1;
-                if (arguments[last] instanceof ResultsConsumer<?, ?> consumer) {
-                    arguments[last] = decorate(consumer, value -> listener.accept(execution, value));
-                } else if (method.isDefault()) { // which adds the consumer
+                if (listener != null && arguments[last] instanceof ResultsConsumer<?, ?> consumer) {
+                    reportParameters((JdbcParameterBindings) arguments[1], execution, listener);
+                    arguments[last] =
+                            decorate(consumer, (type, value) -> listener.onMutableColumn(execution, type, value));
+                } else if (listener != null && method.isDefault()) { // which adds the consumer
                     return InvocationHandler.invokeDefault(proxy, method, arguments);
                 }
             }
@@ -46,7 +62,43 @@ final class ColumnObserver {
                 JdbcSelectExecutor.class.getClassLoader(), new Class<?>[] {JdbcSelectExecutor.class}, handler);
     }
 
-    private static Object decorate(ResultsConsumer<?, ?> consumer, Consumer<Object> listener) {
+    private static void reportParameters(
+            JdbcParameterBindings bindings, ExecutionContext execution, StatementListener listener) {
+        for (JdbcParameterBinding binding : bindings.getBindings()) {
+            if (isMutable(binding.getBindValue())) {
+                listener.onMutableParameter(execution, binding.getBindType(), binding.getBindValue());
+            }
+        }
+        LoadQueryInfluencers influencers = execution.getSession().getLoadQueryInfluencers();
+        if (influencers.hasEnabledFilters()) {
+            for (String name : influencers.getEnabledFilterNames()) {
+                reportParameters((FilterImpl) influencers.getEnabledFilter(name), execution, listener);
+            }
+        }
+    }
+
+    private static void reportParameters(FilterImpl filter, ExecutionContext execution, StatementListener listener) {
+        filter.getParameters().forEach((name, argument) -> {
+            JdbcMapping type = filter.getFilterDefinition().getParameterJdbcMapping(name);
+            // With a converter, the key has the column's value.
+            if (type != null
+                    && type.getValueConverter() == null
+                    && isMutable(argument)
+                    && type.getJdbcJavaType().getJavaTypeClass().isInstance(argument)) {
+                listener.onMutableParameter(execution, type, argument);
+            }
+        });
+    }
+
+    private static boolean isMutable(@Nullable Object value) {
+        return value != null && !ImmutableTypes.isLeaf(value);
+    }
+
+    private interface ColumnListener {
+        void accept(@Nullable JdbcMapping type, Object value);
+    }
+
+    private static Object decorate(ResultsConsumer<?, ?> consumer, ColumnListener listener) {
         return Proxies.of(ResultsConsumer.class, consumer, (method, arguments, invocation) -> {
             if (arguments != null
                     && Coupling.RESULT_PUTS.isMemberOf(arguments[0])
@@ -63,17 +115,21 @@ final class ColumnObserver {
     }
 
     private static boolean isImmutable(SqlSelection column) {
-        JdbcMappingContainer type = column.getExpressionType();
-        return type != null
-                && type.getJdbcTypeCount() == 1
-                && ImmutableTypes.contains(
-                        type.getSingleJdbcMapping().getJdbcJavaType().getJavaTypeClass());
+        JdbcMapping type = typeOf(column);
+        return type != null && ImmutableTypes.contains(type.getJdbcJavaType().getJavaTypeClass());
     }
 
-    private static SqlSelection decorate(SqlSelection column, Consumer<Object> listener) {
+    private static @Nullable JdbcMapping typeOf(SqlSelection column) {
+        JdbcMappingContainer type = column.getExpressionType();
+        return type != null && type.getJdbcTypeCount() == 1 ? type.getSingleJdbcMapping() : null;
+    }
+
+    private static SqlSelection decorate(SqlSelection column, ColumnListener listener) {
+        JdbcMapping type = typeOf(column);
+        Consumer<Object> ofColumn = value -> listener.accept(type, value);
         return Proxies.of(SqlSelection.class, column, (method, arguments, invocation) -> {
             Object result = invocation.proceed();
-            return result instanceof ValueExtractor<?> extractor ? new Extractor(extractor, listener) : result;
+            return result instanceof ValueExtractor<?> extractor ? new Extractor(extractor, ofColumn) : result;
         });
     }
 

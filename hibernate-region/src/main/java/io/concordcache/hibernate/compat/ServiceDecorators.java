@@ -168,7 +168,7 @@ public final class ServiceDecorators {
         JdbcMutationExecutor mutations =
                 Proxies.of(JdbcMutationExecutor.class, services.getJdbcMutationExecutor(), this::aroundStatement);
         JdbcSelectExecutor standard = services.getJdbcSelectExecutor();
-        JdbcSelectExecutor observing = ColumnObserver.decorate(standard, this::onMutableColumn);
+        JdbcSelectExecutor observing = ColumnObserver.decorate(standard, listeners);
         JdbcSelectExecutor selects = Proxies.of(
                 JdbcSelectExecutor.class,
                 standard,
@@ -177,13 +177,6 @@ public final class ServiceDecorators {
                         arguments,
                         ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
         return new DecoratedJdbcServices(services, selects, mutations);
-    }
-
-    private void onMutableColumn(ExecutionContext execution, Object value) {
-        StatementListener listener = listeners.apply(execution.getSession().getFactory());
-        if (listener != null) {
-            listener.onMutableColumn(execution, value);
-        }
     }
 
     private @Nullable Object aroundStatement(

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat;
 
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,15 @@ public interface StatementListener {
     /** Precedes a load, or an HQL, criteria or native statement. */
     Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
 
-    /** Receives a value that a query has read for the query cache, before the application can edit it. */
-    void onMutableColumn(ExecutionContext execution, Object value);
+    /** Receives a parameter of a cacheable query or of its filters, as it goes to JDBC, unless it is an immutable JDK value. Precedes the lookup. */
+    void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value);
+
+    /**
+     * Receives a value that a query has read for the query cache, before the application can edit it.
+     *
+     * @param type null if it is unknown
+     */
+    void onMutableColumn(ExecutionContext execution, @Nullable JdbcMapping type, Object value);
 
     /** Follows a statement that has failed, and precedes what was returned for it. */
     void onFailure(SharedSessionContractImplementor session, RuntimeException failure);

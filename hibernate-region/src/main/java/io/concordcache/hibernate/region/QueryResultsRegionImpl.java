@@ -55,6 +55,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                             "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
             return MissReason.BYPASSED_MAPPING;
         }
+        if (query != null && query.isKeyAmbiguous()) {
+            return MissReason.BYPASSED_KEY;
+        }
         if (!tag.isAvailable()) {
             return tag.missReason();
         }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
@@ -137,11 +138,25 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public void onMutableColumn(ExecutionContext execution, Object value) {
+    public void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value) {
         SessionReads.Query query =
                 TransactionSync.of(execution.getSession()).reads().query();
-        if (query != null) {
+        if (query != null && !context.values().roundTrips().keepsParameter(type, value, execution.getSession())) {
+            query.markKeyAmbiguous();
+        }
+    }
+
+    @Override
+    public void onMutableColumn(ExecutionContext execution, @Nullable JdbcMapping type, Object value) {
+        SessionReads.Query query =
+                TransactionSync.of(execution.getSession()).reads().query();
+        if (query == null || !query.snapshots().isComplete()) {
+            return;
+        }
+        if (context.values().roundTrips().keepsColumn(type, value, execution.getSession())) {
             query.snapshots().add(value, context.values().marshaller());
+        } else {
+            query.snapshots().markIncomplete();
         }
     }
 

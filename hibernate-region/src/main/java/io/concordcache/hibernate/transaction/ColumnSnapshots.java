@@ -20,9 +20,6 @@ public final class ColumnSnapshots {
     ColumnSnapshots() {}
 
     public void add(Object value, Marshaller marshaller) {
-        if (hasFailed) {
-            return;
-        }
         try {
             snapshots.put(value, copyOf(value, marshaller));
         } catch (MarshalException e) {
@@ -40,7 +37,11 @@ public final class ColumnSnapshots {
         return copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value));
     }
 
-    /** Returns false if a value could not be copied, so that the result must not be cached. */
+    public void markIncomplete() {
+        hasFailed = true;
+    }
+
+    /** Returns false if a value could not be copied with all its data, so that the result must not be cached. */
     public boolean isComplete() {
         return !hasFailed;
     }

@@ -32,6 +32,7 @@ public final class SessionReads {
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
         private boolean isResultOmitted;
+        private boolean isKeyAmbiguous;
 
         private Query(JdbcOperationQuery statement) {
             this.statement = statement;
@@ -64,6 +65,15 @@ public final class SessionReads {
 
         public boolean isResultOmitted() {
             return isResultOmitted;
+        }
+
+        /** Records that a parameter loses data in the cache key, which queries with other parameters may then share. */
+        public void markKeyAmbiguous() {
+            isKeyAmbiguous = true;
+        }
+
+        public boolean isKeyAmbiguous() {
+            return isKeyAmbiguous;
         }
 
         public void setOnSuccess(Runnable action) {

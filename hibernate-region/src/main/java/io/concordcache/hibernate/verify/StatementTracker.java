@@ -3,6 +3,7 @@ package io.concordcache.hibernate.verify;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.StatementListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,13 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public void onMutableColumn(ExecutionContext execution, Object value) {
-        next.onMutableColumn(execution, value);
+    public void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value) {
+        next.onMutableParameter(execution, type, value);
+    }
+
+    @Override
+    public void onMutableColumn(ExecutionContext execution, @Nullable JdbcMapping type, Object value) {
+        next.onMutableColumn(execution, type, value);
     }
 
     @Override

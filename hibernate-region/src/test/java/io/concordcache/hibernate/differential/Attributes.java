@@ -128,6 +128,9 @@ final class Attributes {
             ZonedDateTime time = ZonedDateTime.of(2024, 1, 1 + number, 12, 0, 0, 0, ZoneId.of("Pacific/Marquesas"));
             return type == ConversionEntities.Meeting.class ? time : GregorianCalendar.from(time);
         }
+        if (type == SerializedEntities.Berth.class) {
+            return SerializedEntities.BerthId.of(number);
+        }
         if (type == InterleavingEntities.Verse.class) {
             return new InterleavingEntities.VerseId(number / 2, number % 2);
         }
@@ -188,6 +191,7 @@ final class Attributes {
             case "Clob" -> clob("v" + number);
             case "Wrapping" -> number % 2 == 0 ? null : new ConversionEntities.Wrapping();
             case "Grade" -> new ConversionEntities.Grade(number);
+            case "Details" -> SerializedEntities.Details.of(number);
             case "Address" -> new AttributeEntities.Address("v" + number, number);
             default -> finder.apply(type, id(type, number % Step.IDS));
         };

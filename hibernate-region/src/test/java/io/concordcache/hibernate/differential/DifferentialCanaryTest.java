@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.persister.entity.AbstractEntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
@@ -58,6 +59,7 @@ class DifferentialCanaryTest {
         NATIVE_LOADS(Model.RESTRICTIONS, 5),
         PARTIAL_FETCHES(Model.BAGS, 28),
         UNIQUE_KEYS(Model.UNIQUE_KEY, 0),
+        LOST_FIELDS(Model.OMITTED_FIELDS, 0),
         STATELESS_WRITES(Model.ELEMENTS, 7),
         FORCED_INCREMENTS(Model.JOINED, 14);
 
@@ -97,8 +99,11 @@ class DifferentialCanaryTest {
         assertThat(findDifference(Canary.UNIQUE_KEYS, VerifiedHits.EVERY_HIT)).isEmpty();
     }
 
+    /** A load loses the same fields as the entry that it is compared with. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNIQUE_KEYS")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"UNIQUE_KEYS", "LOST_FIELDS"})
     @Tag("long")
     @Tag("canary")
     void verificationReportsAMissingRule(Canary canary) throws ReflectiveOperationException {
@@ -163,6 +168,14 @@ class DifferentialCanaryTest {
             case PARTIAL_FETCHES -> trustAllFetches(context);
             case UNIQUE_KEYS ->
                 ((Set<?>) field(mapping.limitations(), "bypassedRoles").get(mapping.limitations())).clear();
+            case LOST_FIELDS -> {
+                Object entity = context.sessionFactory()
+                        .getMappingMetamodel()
+                        .getEntityDescriptor(SerializedEntities.Product.class);
+                Field builder = AbstractEntityPersister.class.getDeclaredField("cacheEntryHelper");
+                builder.setAccessible(true);
+                field(builder.get(entity), "checkedAttributes").set(builder.get(entity), new int[0]);
+            }
             case STATELESS_WRITES ->
                 ignoreMutations(context, (session, instance) -> session instanceof StatelessSession);
             case FORCED_INCREMENTS -> ignoreMutations(context, (session, instance) -> instance == null);

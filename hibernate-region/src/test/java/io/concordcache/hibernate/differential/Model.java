@@ -59,6 +59,8 @@ enum Model {
     ROUNDED_VALUES(ConversionEntities.Shift.class, ConversionEntities.Sample.class),
     DERIVED_CLASS(ConversionEntities.Parcel.class, ConversionEntities.HeavyParcel.class),
     TIME_IDS(ConversionEntities.Holiday.class, ConversionEntities.Meeting.class),
+    OMITTED_FIELDS(SerializedEntities.Product.class),
+    INHERITED_ID(SerializedEntities.Berth.class),
     TEMPORAL(HistoryEntities.Policy.class),
     AUDITED(HistoryEntities.Ledger.class);
 

@@ -144,7 +144,7 @@ public final class StandardMarshaller implements Marshaller {
             parts.accept(part);
             if (keepsInheritedFields() && InheritedFields.of(part) != null) {
                 owners.add(part);
-            } else if (!options.isForKeys()) { // keys have their own checks
+            } else if (options.warnsOfLoss()) {
                 LostFieldWarner.warnOnce(part.getClass());
             }
         });

@@ -39,7 +39,7 @@ public final class KeyMarshaller implements Marshaller {
 
     private KeyMarshaller(KeyMarshaller basic) {
         this.standard = MarshalInternals.with(
-                basic.standard, new GraphOptions(CachedHashCode::remove, CachedHashCode::restore, 0));
+                basic.standard, new GraphOptions(CachedHashCode::remove, CachedHashCode::restore, 0, false));
         this.declared = basic.declared;
         this.asBefore = basic.asBefore;
         this.acceptsOrder = true;

@@ -1,0 +1,188 @@
+package io.concordcache.hibernate.loss;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.Externalizable;
+import java.io.IOException;
+import java.io.ObjectInput;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutput;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** An application's value, which is stored as JSON. Java serialization loses a field of some implementations. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+public interface Payload extends Serializable {
+    ObjectMapper JSON = new ObjectMapper();
+
+    Payload with(String sku);
+
+    /** Returns all that the application can see. */
+    String text();
+
+    static String toJson(Payload payload) {
+        try {
+            return payload == null ? null : JSON.writeValueAsString(payload);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static Payload fromJson(String json) {
+        try {
+            return json == null ? null : JSON.readValue(json, Payload.class);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    class Plain implements Payload {
+        public String sku;
+
+        @Override
+        public Payload with(String value) {
+            sku = value;
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return sku;
+        }
+    }
+
+    class Transient implements Payload {
+        private transient Object lock = new Object();
+        private transient String sku;
+
+        public String getSku() {
+            return sku;
+        }
+
+        public void setSku(String sku) {
+            this.sku = sku;
+        }
+
+        @Override
+        public Payload with(String value) {
+            sku = value;
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return sku;
+        }
+    }
+
+    class Article {
+        public String sku;
+    }
+
+    class Inheriting extends Article implements Payload {
+        @Override
+        public Payload with(String value) {
+            sku = value;
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return sku;
+        }
+    }
+
+    class Labelled {
+        @JsonIgnore
+        String label;
+    }
+
+    /** The inherited field is not in the column, but each load computes it. */
+    class Deriving extends Labelled implements Payload {
+        private String sku;
+
+        public String getSku() {
+            return sku;
+        }
+
+        public void setSku(String sku) {
+            this.sku = sku;
+            label = "article " + sku;
+        }
+
+        @Override
+        public Payload with(String value) {
+            setSku(value);
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return label;
+        }
+    }
+
+    class Omitting extends Plain implements Externalizable {
+        public Omitting() {}
+
+        @Override
+        public void writeExternal(ObjectOutput out) {}
+
+        @Override
+        public void readExternal(ObjectInput in) {}
+    }
+
+    class Nesting implements Payload {
+        public Set<Payload> parts = new HashSet<>();
+
+        @Override
+        public Payload with(String value) {
+            parts.add(new Transient().with(value));
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return parts.iterator().next().text();
+        }
+    }
+
+    /** Its transient fields are not in the column. A copy of its set has another order. */
+    class Helped extends Plain {
+        public Set<Integer> sizes = new HashSet<>(1024);
+        private final transient Object lock = new Object();
+        private transient int uses = 1;
+
+        @Override
+        public Payload with(String value) {
+            IntStream.of(900, 33, 65, 2, 17).forEach(sizes::add);
+            return super.with(value);
+        }
+
+        public void setSizes(Set<Integer> values) {
+            sizes.addAll(values);
+        }
+
+        @Override
+        public String text() {
+            return sku + sizes.stream().sorted().map(String::valueOf).collect(Collectors.joining());
+        }
+    }
+
+    /** Writes its transient field itself. */
+    class Restoring extends Transient {
+        private void writeObject(ObjectOutputStream out) throws IOException {
+            out.writeObject(getSku());
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            setSku((String) in.readObject());
+        }
+    }
+}
