@@ -54,7 +54,8 @@ public final class EqualsProbe {
         return copy;
     }
 
-    private static boolean holds(BooleanSupplier condition) {
+    /** Evaluates a condition that runs application code. */
+    static boolean holds(BooleanSupplier condition) {
         try {
             return condition.getAsBoolean();
         } catch (RuntimeException | StackOverflowError e) {

@@ -6,12 +6,15 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
+import io.concordcache.raft.marshal.inspect.KeyConversion;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
 import io.concordcache.raft.marshal.inspect.Variants;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +36,21 @@ final class KeyEqualityCheck {
         }
     };
 
+    /** The names of the classes whose conversion has been reported. Some are the JDK's, which must not get a {@code ClassValue}. */
+    private static final Set<String> CONVERTING = ConcurrentHashMap.newKeySet();
+
     private KeyEqualityCheck() {}
+
+    /** Warns once for each class that removals can miss. */
+    static void warnOnce(KeyConversion conversion) {
+        if (CONVERTING.add(conversion.type().getName())) {
+            LOG.warn(
+                    "Keys are compared by their serialized form, but {}. Equal keys that differ there are different"
+                            + " entries, so a removal through the JCache API can miss. Use a key with one form, such as"
+                            + " a record that normalizes the value in its constructor.",
+                    conversion.describe());
+        }
+    }
 
     /** Warns if equal keys of this class may have different bytes, or if it uses identity equality. */
     static void checkOnce(StandardMarshaller marshaller, Object key) {

@@ -8,6 +8,8 @@ import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.StreamMark;
 import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.inspect.ConversionFinder;
+import io.concordcache.raft.marshal.inspect.KeyConversion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,26 +30,31 @@ public final class KeyMarshaller implements Marshaller {
     private final StandardMarshaller standard;
     private final String declared;
     private final boolean asBefore;
-    private final boolean acceptsOrder;
+    private final boolean isForApplication;
 
     private KeyMarshaller(StandardMarshaller standard, Class<?> declared, boolean asBefore) {
         this.standard = standard;
         this.declared = declared.descriptorString();
         this.asBefore = asBefore;
-        this.acceptsOrder = false;
+        this.isForApplication = false;
     }
 
     private KeyMarshaller(KeyMarshaller basic) {
         this.standard = MarshalInternals.with(
-                basic.standard, new GraphOptions(CachedHashCode::remove, CachedHashCode::restore, 0, false));
+                basic.standard,
+                new GraphOptions(
+                        part -> CachedHashCode.remove(AclIdentities.withLongId(part)),
+                        CachedHashCode::restore,
+                        0,
+                        false));
         this.declared = basic.declared;
         this.asBefore = basic.asBefore;
-        this.acceptsOrder = true;
+        this.isForApplication = true;
     }
 
     /**
-     * Returns a marshaller for keys that an application passes to a cache. It omits cached hash codes that differ between JVMs, and gives a key
-     * whose order may matter an {@linkplain #isOrdered ordered} encoding instead of rejecting it.
+     * Returns a marshaller for keys that an application passes to a cache. It omits cached hash codes that differ between JVMs, normalizes
+     * {@link AclIdentities}, and gives a key whose order may matter an {@linkplain #isOrdered ordered} encoding instead of rejecting it.
      */
     public KeyMarshaller forApplicationKeys() {
         return new KeyMarshaller(this);
@@ -56,6 +63,11 @@ public final class KeyMarshaller implements Marshaller {
     /** Returns whether the encoding keeps the order of the key's sets and maps. No release rewrites such an encoding to a canonical one. */
     public static boolean isOrdered(byte[] encoding) {
         return StreamMark.isIn(encoding);
+    }
+
+    /** Returns why an application's key may equal one with another encoding, or null if no {@code equals} in it is known to convert a field. */
+    public static @Nullable KeyConversion findConversion(Object key) {
+        return ConversionFinder.find(key, conversion -> !AclIdentities.isIdentity(conversion.type()));
     }
 
     /** @param declared the declared key type; decoded keys remain instances of it */
@@ -131,11 +143,15 @@ public final class KeyMarshaller implements Marshaller {
         KeyVerifier verifier = new KeyVerifier(standard);
         byte[] written = MarshalInternals.marshal(standard, key, verifier);
         Encodings names = encodings(key, written);
+        KeyConversion conversion = isForApplication ? findConversion(key) : null;
+        if (conversion != null) {
+            KeyEqualityCheck.warnOnce(conversion);
+        }
         try {
             verifier.verify(key, names.all().get(0));
             return names;
         } catch (MarshalException e) {
-            if (!acceptsOrder || !verifier.losesOnlyOrder(key, names.all().get(0))) {
+            if (!isForApplication || !verifier.losesOnlyOrder(key, names.all().get(0))) {
                 throw e;
             }
             byte[] ordered = StreamMark.addTo(KeyStreamCanonicalizer.keepingOrder(written, declared));
