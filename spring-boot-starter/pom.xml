@@ -19,6 +19,9 @@
     <!-- the versions that the newest Spring Boot manages -->
     <spring-boot.spring.version>7.1.0</spring-boot.spring.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <!-- only tests use the ACL cache, with the rest of Spring Security as each Spring Boot manages it -->
+    <spring-security-acl.oldest.version>6.5.5</spring-security-acl.oldest.version>
+    <spring-security-acl.version>7.0.6</spring-security-acl.version>
   </properties>
 
   <dependencyManagement>
@@ -182,6 +185,18 @@
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-web</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-acl</artifactId>
+      <version>${spring-security-acl.oldest.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
@@ -451,6 +466,17 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-starter-security</artifactId>
                   <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.security</groupId>
+                  <artifactId>spring-security-acl</artifactId>
+                  <version>${spring-security-acl.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework</groupId>

@@ -229,7 +229,9 @@ final class CacheChanges {
         Value own = values.get(load.id());
         boolean mayBeStale = removal != null
                 && (removal.sequence > load.sequence()
-                        || (removal.key != null && removal.kind != Eviction.AFTER_WRITES));
+                        || (removal.key == null
+                                ? mayBeEvictedByClear(load.key())
+                                : removal.kind != Eviction.AFTER_WRITES));
         if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
             return false;
         }
@@ -254,6 +256,11 @@ final class CacheChanges {
                         access.ttlMillis()));
         update.renew();
         return true;
+    }
+
+    /** The clear may stand for the eviction of an equal key, which the transaction's writes can still follow. */
+    private boolean mayBeEvictedByClear(Object key) {
+        return CacheFailures.HAS_CONCORD && ConcordAccessConversions.wouldClear(target, access, key);
     }
 
     /** Forgets the loads of a key, or of all, that the store would refuse. */

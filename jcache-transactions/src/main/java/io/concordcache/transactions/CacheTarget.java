@@ -330,13 +330,34 @@ public abstract class CacheTarget {
     /** Returns whether a change of the key may also concern the entry for another order of its parts. Warns once. */
     private boolean isAmbiguous(CacheAccess access, Object key) {
         String ambiguity = ConcordAccessLimits.findAmbiguity(access, key);
-        if (ambiguity == null
-                || access.writesThrough()
-                || (hasDirectPuts() && !ConcordAccessLimits.holdsMethodResults(access))) {
+        if (ambiguity == null || !mayClear(access, false)) {
             return false;
         }
         warnOfUncacheable(ambiguity);
         return true;
+    }
+
+    /** Returns false if a clear would reach a writer, or remove only direct puts, which the application may be unable to load again. */
+    final boolean mayClear(CacheAccess access, boolean isDirectPut) {
+        return !access.writesThrough()
+                && (!(isDirectPut || hasDirectPuts()) || ConcordAccessLimits.holdsMethodResults(access));
+    }
+
+    /** Returns whether a put or eviction must clear the cache to reach the equal keys that have other stored forms. Warns once, and never fails. */
+    public final boolean mustClearFor(Object key, boolean isDirectPut) {
+        return CacheFailures.HAS_CONCORD && ConcordAccessConversions.mustClear(this, key, isDirectPut);
+    }
+
+    /** Returns whether the application has declared that it passes equal keys in only one form. */
+    protected boolean hasNormalizedKeys() {
+        return false;
+    }
+
+    /** Is called for each change of a key whose {@code equals} converts a field. */
+    protected void warnOfConversion(boolean clears, Supplier<String> message) {
+        if (hasWarned.compareAndSet(false, true)) {
+            LOG.log(System.Logger.Level.WARNING, message.get());
+        }
     }
 
     public final void warnOfUncacheable(Throwable cause) {
@@ -361,9 +382,12 @@ public abstract class CacheTarget {
     /**
      * Runs the put or eviction of an annotation, which an uncacheable key or value does not fail unless it would skip a writer.
      *
-     * @param clear runs if the key cannot be serialized, because an equal one may have been
+     * @param clear runs if an equal key may have another entry
      */
     public final void applyAnnotation(@Nullable Object key, Runnable change, Runnable clear) {
+        if (key != null && mustClearFor(key, false)) {
+            clear.run(); // first, so that a put keeps its value, and an outage defers the clear
+        }
         try {
             change.run();
         } catch (CacheException e) {

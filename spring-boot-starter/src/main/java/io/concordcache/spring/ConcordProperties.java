@@ -58,6 +58,7 @@ final class ConcordProperties {
             "annotations.on-unavailable",
             "annotations.read-timeout",
             "annotations.direct-puts",
+            "annotations.normalized-keys",
             "replica-lag",
             "session.namespace");
 

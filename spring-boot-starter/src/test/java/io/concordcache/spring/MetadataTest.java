@@ -102,6 +102,12 @@ class MetadataTest {
                 "What a direct Cache.put does in a transaction. Allowed: spring or guarded.",
                 json("spring"));
         add(
+                "concord.annotations.normalized-keys",
+                "java.util.List<java.lang.String>",
+                "The caches whose callers pass equal keys in only one form, so that a key whose equals converts a field"
+                        + " need not clear them; * for all.",
+                null);
+        add(
                 "concord.replica-lag",
                 "java.time.Duration",
                 "How far a read replica can be behind, for cached methods and Hibernate. Allowed: 0s to 1d.",

@@ -231,6 +231,11 @@ public final class EntryCodec<K, V> {
                 : null;
     }
 
+    /** Returns false if the application has supplied the format of the keys. */
+    public boolean hasOwnKeyFormat() {
+        return keyMarshaller instanceof KeyMarshaller;
+    }
+
     /** See {@link KeyMarshaller#isOrdered}; false for a rejected key. Does not block. */
     public boolean isOrdered(Object key) {
         try {

@@ -6,6 +6,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.Versioned;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
@@ -17,6 +18,7 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -257,6 +259,12 @@ final class SpringCache extends JCacheCache {
             putGuarded(key, value, transaction);
             return;
         }
+        // An annotation's put that arrives here may store the result of a miss.
+        if (KeyMarshaller.findConversion(key) != null
+                && !transactions.isAnnotationPut(getName())
+                && target.mustClearFor(key, true)) {
+            clear();
+        }
         if (transaction != null && transactions.guardsDirectPuts()) {
             transaction.putDirect(target, key, beginPut(key, value, transaction));
             return;
@@ -329,7 +337,14 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
-        return remove(Objects.requireNonNull(key, "the key is null"));
+        boolean mustClear = target.mustClearFor(Objects.requireNonNull(key, "the key is null"), false);
+        try {
+            return remove(key);
+        } finally {
+            if (mustClear) {
+                clear();
+            }
+        }
     }
 
     @Override
@@ -355,8 +370,30 @@ final class SpringCache extends JCacheCache {
     }
 
     private final class Target extends CacheTarget {
+        private final boolean hasNormalizedKeys;
+
+        /** A cache may be cleared at first, and spared once it has direct puts. Each has its warning. */
+        private final Set<Boolean> warnedOfConversion = ConcurrentHashMap.newKeySet();
+
         Target(String name) {
             super(name, new AtomicBoolean());
+            hasNormalizedKeys = transactions.hasNormalizedKeys(name);
+        }
+
+        @Override
+        protected boolean hasNormalizedKeys() {
+            return hasNormalizedKeys;
+        }
+
+        @Override
+        protected void warnOfConversion(boolean clears, Supplier<String> message) {
+            if (warnedOfConversion.add(clears)) {
+                Log.of(SpringCache.class)
+                        .warn(
+                                "{} If all callers already pass the same form, add the cache to {}",
+                                message.get(),
+                                TransactionTracker.NORMALIZED_KEYS);
+            }
         }
 
         @Override

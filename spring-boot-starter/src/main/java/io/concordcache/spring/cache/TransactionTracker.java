@@ -11,15 +11,19 @@ import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.core.env.Environment;
 
 /** The transactions of one application, as its caches see them. Works without Spring's transaction support too. Thread-safe. */
 final class TransactionTracker {
     private static final String DIRECT_PUTS = "concord.annotations.direct-puts";
+    static final String NORMALIZED_KEYS = "concord.annotations.normalized-keys";
 
     private final TransactionCoordinator coordinator = new TransactionCoordinator(
             Duration.ZERO, SpringCheck.HAS_JPA ? new BoundEntityManagers() : PersistenceContexts.UNKNOWN);
@@ -28,6 +32,7 @@ final class TransactionTracker {
     private final ErrorPolicy errors;
     private final GuardReport guards;
     private final boolean guardsDirectPuts;
+    private final List<String> cachesWithNormalizedKeys;
 
     /**
      * @param errorHandler receives failures after a commit
@@ -47,6 +52,9 @@ final class TransactionTracker {
                 throw new ConfigurationException(
                         DIRECT_PUTS + " = '" + choice + "' is not valid; use spring or guarded");
         };
+        cachesWithNormalizedKeys = Binder.get(environment)
+                .bind(NORMALIZED_KEYS, Bindable.listOf(String.class))
+                .orElse(List.of());
     }
 
     TransactionCoordinator coordinator() {
@@ -116,6 +124,11 @@ final class TransactionTracker {
 
     boolean guardsDirectPuts() {
         return guardsDirectPuts;
+    }
+
+    /** Returns whether the application passes the equal keys of this cache in only one form. */
+    boolean hasNormalizedKeys(String cache) {
+        return cachesWithNormalizedKeys.contains(cache) || cachesWithNormalizedKeys.contains("*");
     }
 
     /** Returns whether the caller's put is that of an annotation which has no {@link InvocationCacheView}. */
