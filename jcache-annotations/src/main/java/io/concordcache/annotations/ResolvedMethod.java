@@ -116,7 +116,7 @@ final class ResolvedMethod<A extends Annotation> {
                             method.toString(),
                             position,
                             new KeyTextEncoder.UnstableException(
-                                    "the equals method of a record may ignore or convert a component"));
+                                    "its equals method may ignore or convert a component, so that equal arguments have different keys"));
                 }
             }
         }

@@ -1,6 +1,8 @@
 package io.concordcache.annotations.key;
 
+import io.concordcache.raft.marshal.inspect.ConversionFinder;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
+import io.concordcache.raft.marshal.inspect.KeyConversion;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
 import io.concordcache.raft.marshal.inspect.Variants;
 import java.lang.reflect.Modifier;
@@ -8,9 +10,14 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds records whose {@code equals} ignores or converts a component. Their keys hold all components, so equal ones may have several entries. */
+/**
+ * Finds parameters that may equal one with another key: a record whose {@code equals} ignores or converts a component, because its key holds all
+ * components; a bean that ignores the type of a number; and a sorted set or map whose comparator equates unequal elements.
+ */
 public final class LenientRecords {
     private LenientRecords() {}
 
@@ -22,10 +29,21 @@ public final class LenientRecords {
             ObjectShape shape = BeanShapes.of(parameter.getClass());
             return shape != null
                     && ((hasOwnEquals(shape.type()) && isLenient(parameter, shape))
+                            || converts(parameter)
                             || shape.read(parameter).stream().anyMatch(LenientRecords::occurIn));
+        }
+        if (parameter != null && BeanShapes.of(parameter.getClass()) != null) {
+            return ConversionFinder.find(parameter, found -> found.kind() == KeyConversion.Kind.NUMBER_TYPE) != null;
+        } else if ((parameter instanceof SortedSet || parameter instanceof SortedMap) && converts(parameter)) {
+            return true;
         }
         Elements elements = parameter == null ? null : Elements.of(parameter);
         return elements != null && elements.values().stream().anyMatch(LenientRecords::occurIn);
+    }
+
+    /** Disregards the beans in it, whose keys have a normal form. */
+    private static boolean converts(Object parameter) {
+        return ConversionFinder.find(parameter, found -> found.type() == parameter.getClass()) != null;
     }
 
     /** The generated method is final. */

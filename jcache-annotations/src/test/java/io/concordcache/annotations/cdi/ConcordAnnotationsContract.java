@@ -7,14 +7,26 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
 import java.io.Serializable;
+import java.lang.annotation.Annotation;
+import java.math.BigDecimal;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import javax.cache.CacheManager;
 import javax.cache.annotation.CacheKey;
+import javax.cache.annotation.CacheKeyGenerator;
+import javax.cache.annotation.CacheKeyInvocationContext;
 import javax.cache.annotation.CachePut;
+import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
+import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +116,135 @@ abstract class ConcordAnnotationsContract extends AnnotationsContract {
                     assertThat(results.get("key", "miss")).isEqualTo("miss");
                 }
             }
+        }
+    }
+
+    /** A bean whose {@code equals} compares the converted value. */
+    static final class Converting implements GeneratedCacheKey {
+        private final Object value;
+
+        Converting(Object value) {
+            this.value = value;
+        }
+
+        static Object convert(Object value) {
+            return value instanceof Number number
+                    ? new BigDecimal(number.toString()).stripTrailingZeros()
+                    : value.toString().strip().toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Converting that && convert(value).equals(convert(that.value));
+        }
+
+        @Override
+        public int hashCode() {
+            return convert(value).hashCode();
+        }
+    }
+
+    /** Its methods are final, as the generated ones are. */
+    record ConvertingRecord(Object value) {
+        @Override
+        public final boolean equals(Object other) {
+            return other instanceof ConvertingRecord that && new Converting(value).equals(new Converting(that.value));
+        }
+
+        @Override
+        public final int hashCode() {
+            return new Converting(value).hashCode();
+        }
+    }
+
+    public static class FirstParameter implements CacheKeyGenerator {
+        @Override
+        public GeneratedCacheKey generateCacheKey(CacheKeyInvocationContext<? extends Annotation> context) {
+            return (Converting) context.getKeyParameters()[0].getValue();
+        }
+    }
+
+    @ApplicationScoped
+    public static class Keys {
+        @CacheResult(cacheName = "keys")
+        public String get(@CacheKey Object key, String result) {
+            return result;
+        }
+
+        @CacheRemove(cacheName = "keys")
+        public void remove(Object key) {}
+
+        @CacheResult(cacheName = "generated", cacheKeyGenerator = FirstParameter.class)
+        public String getGenerated(@CacheKey Object key, String result) {
+            return result;
+        }
+
+        @CacheRemove(cacheName = "generated", cacheKeyGenerator = FirstParameter.class)
+        public void removeGenerated(Object key) {}
+    }
+
+    private static Set<String> ignoringCase(String element) {
+        Set<String> set = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        set.add(element);
+        return set;
+    }
+
+    @Test
+    void aRemovalReachesEveryEqualKeyIfEqualsConvertsAField() {
+        Map<Object, Object> equivalents =
+                Map.of("Ann", "ann", " bob", "bob", new BigDecimal("1.50"), new BigDecimal("1.5"), 7, 7L);
+        List<UnaryOperator<Object>> holders = List.of(
+                Converting::new,
+                ConvertingRecord::new,
+                value -> List.of(new Converting(value)),
+                value -> List.of(new ConvertingRecord(value)));
+        Map<Object, Object> equalKeys = new IdentityHashMap<>();
+        equivalents.forEach(
+                (one, other) -> holders.forEach(holder -> equalKeys.put(holder.apply(one), holder.apply(other))));
+        equalKeys.put(ignoringCase("Ann"), ignoringCase("ann"));
+        try (SeContainer container = container().start(Keys.class, Managers.class)) {
+            Keys keys = container.select(Keys.class).get();
+            assertThat(equalKeys.entrySet()).allSatisfy(pair -> {
+                keys.remove(pair.getKey());
+                keys.get(pair.getKey(), "old");
+                assertThat(keys.get(pair.getKey(), "miss")).isEqualTo("old");
+                keys.remove(pair.getValue());
+                assertThat(keys.get(pair.getKey(), "new")).isEqualTo("new");
+            });
+            equivalents.forEach((one, other) -> {
+                keys.getGenerated(new Converting(one), "old");
+                keys.removeGenerated(new Converting(other));
+                assertThat(keys.getGenerated(new Converting(one), "new")).isEqualTo("new");
+            });
+        }
+    }
+
+    static final class Email {
+        private final String address;
+
+        Email(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Email that && address.equalsIgnoreCase(that.address);
+        }
+
+        @Override
+        public int hashCode() {
+            return address.toLowerCase(Locale.ROOT).hashCode();
+        }
+    }
+
+    /** Its key has the normal form, so no clear is needed. */
+    @Test
+    void theRemovalOfABeanThatIgnoresCaseKeepsOtherEntries() {
+        try (SeContainer container = container().start(Keys.class, Managers.class)) {
+            Keys keys = container.select(Keys.class).get();
+            keys.get(new Email("Bob"), "kept");
+            keys.remove(new Email("ann"));
+            assertThat(keys.get(new Email("bob"), "miss")).isEqualTo("kept");
         }
     }
 }
