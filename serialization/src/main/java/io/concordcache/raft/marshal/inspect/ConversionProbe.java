@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance may not show them, as when a field is null or has no letters. So an instance is probed if one of its fields has a new sort of
  * value, which happens a few times for each class. Thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // ordinals are only bit positions in memory
 final class ConversionProbe {
     private static final ClassValue<ConversionProbe> PROBES = new ClassValue<>() {
         @Override
