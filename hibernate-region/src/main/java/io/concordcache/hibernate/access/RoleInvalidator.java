@@ -17,6 +17,8 @@ import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.marshal.inspect.KeyConversion;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -70,7 +72,10 @@ public final class RoleInvalidator {
     void lock(SharedSessionContractImplementor session, RegionKey key) {
         SessionLocks locks = TransactionSync.of(session).locks();
         if (!locks.mayWrite()
-                || (key.isCacheable() && equality().collation() == Collation.EXACT && !isShared(session))) {
+                || (key.isCacheable()
+                        && equality().collation() == Collation.EXACT
+                        && !hasEqualForms(key.parts())
+                        && !isShared(session))) {
             locks.lock(handle, key.bytes());
         } else if (!key.isCacheable()) {
             locks.lockAll(handle, ClearCause.UNKNOWN_KEY);
@@ -143,6 +148,9 @@ public final class RoleInvalidator {
 
     /** Includes the given form, under which release 0.4.0 caches a row even if this one does not. */
     private List<Object> spellings(Object parts) {
+        if (hasEqualForms(parts)) {
+            return List.of();
+        }
         KeyEquality equality = equality();
         if (equality.collation() == Collation.EXACT) {
             return List.of(parts);
@@ -155,6 +163,12 @@ public final class RoleInvalidator {
         return forms.isEmpty() || forms.stream().anyMatch(form -> Objects.deepEquals(form, parts))
                 ? forms
                 : Stream.concat(forms.stream(), Stream.of(parts)).toList();
+    }
+
+    /** Returns whether a part is of an application's class whose {@code equals} converts a field, so that equal ids have different keys. */
+    private static boolean hasEqualForms(Object parts) {
+        KeyConversion conversion = KeyMarshaller.findConversion(parts);
+        return conversion != null && conversion.field() != null;
     }
 
     private KeyEquality equality() {

@@ -56,6 +56,7 @@ final class LossEntities {
         InBytes.class,
         ByUserType.class,
         Referrer.class,
+        ByEmail.class,
         ByEmbeddedId.class,
         ByIdClass.class
     };
@@ -258,6 +259,21 @@ final class LossEntities {
 
         @ManyToOne(fetch = FetchType.LAZY)
         ByUserType target;
+    }
+
+    @Entity(name = "ByEmail")
+    @Cache(usage = READ_WRITE)
+    @NaturalIdCache
+    static class ByEmail {
+        @Id
+        @Type(SharingType.class)
+        Payload id;
+
+        @NaturalId(mutable = true)
+        @Type(SharingType.class)
+        Payload code;
+
+        String name;
     }
 
     @MappedSuperclass

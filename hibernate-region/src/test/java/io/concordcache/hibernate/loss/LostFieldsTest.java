@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.loss.LossEntities.ByEmail;
 import io.concordcache.hibernate.loss.LossEntities.ByEmbeddedId;
 import io.concordcache.hibernate.loss.LossEntities.ByIdClass;
 import io.concordcache.hibernate.loss.LossEntities.ByUserType;
@@ -260,6 +261,35 @@ class LostFieldsTest {
         assertAsUncached(
                 false, session -> session.bySimpleNaturalId(ByIdClass.class).load("of 7").tenant);
         assertAsUncached(true, session -> session.find(ByEmbeddedId.class, ScopedId.of(7)).code);
+    }
+
+    private static Payload email(String address) {
+        return new Payload.Email().with(address);
+    }
+
+    @Test
+    void aWriteReachesEachEqualIdAndNaturalId() {
+        ByEmail row = new ByEmail();
+        row.id = email("ann");
+        row.code = email("work");
+        nodes.get(0).inTransaction(session -> session.persist(row));
+        Function<Session, Object> byId = session -> session.find(ByEmail.class, email("Ann")).name;
+        Function<Session, Object> byCode =
+                session -> session.bySimpleNaturalId(ByEmail.class).load(email("Work")) != null;
+        assertAsUncached(true, byId);
+        assertAsUncached(false, byCode);
+
+        nodes.get(0).inTransaction(session -> {
+            ByEmail found = session.find(ByEmail.class, email("ann"));
+            found.name = "renamed";
+            found.code = email("home");
+        });
+        assertAsUncached(true, byId);
+        assertAsUncached(false, byCode);
+
+        uncached.inTransaction(session -> session.find(ByEmail.class, email("ann")).name = "changed outside");
+        nodes.get(0).getCache().evictEntityData(ByEmail.class, email("ANN"));
+        assertAsUncached(true, byId);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.io.ObjectOutput;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -172,6 +173,36 @@ public interface Payload extends Serializable {
         @Override
         public String text() {
             return sku + sizes.stream().sorted().map(String::valueOf).collect(Collectors.joining());
+        }
+    }
+
+    /** Both {@code equals} and the column ignore letter case. */
+    class Email implements Payload {
+        private String address;
+
+        public String getAddress() {
+            return address.toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public Payload with(String value) {
+            address = value;
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return getAddress();
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Email that && address.equalsIgnoreCase(that.address);
+        }
+
+        @Override
+        public int hashCode() {
+            return getAddress().hashCode();
         }
     }
 
