@@ -22,6 +22,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.h2.jdbcx.JdbcDataSource;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
 
 /**
@@ -105,6 +106,12 @@ public final class Jta {
                 JdbcDataSource h2 = new JdbcDataSource();
                 h2.setURL(url);
                 source = h2;
+            } else if (url.startsWith("jdbc:mariadb")) {
+                try {
+                    source = new MariaDbDataSource(url);
+                } catch (SQLException e) {
+                    throw new IllegalArgumentException(url, e);
+                }
             } else {
                 PGXADataSource postgresql = new PGXADataSource();
                 postgresql.setURL(url);

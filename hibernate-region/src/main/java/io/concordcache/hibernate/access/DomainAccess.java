@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.database.SnapshotIsolationCheck;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
@@ -141,7 +142,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (transaction.pending().cover(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;
         }
-        if (!isImmutable() && !transaction.view().allowsHits()) {
+        if (!isImmutable() && (!transaction.view().allowsHits() || mayHideLostUpdate(session))) {
             return MissReason.BYPASSED_ISOLATION;
         }
         if (transaction.view().isAboutToChange(handle(), key)) {
@@ -159,6 +160,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 isLocal,
                 version -> version < transaction.pending().since(handle())
                         && transaction.view().shows(version));
+    }
+
+    private boolean mayHideLostUpdate(SharedSessionContractImplementor session) {
+        SnapshotIsolationCheck check = context().database().snapshotIsolation();
+        return check.isOn()
+                && TransactionSync.of(session).view().mayMissConflicts()
+                && check.protects(Arrays.asList(querySpaces(session.getFactory().getMappingMetamodel(), role.name())));
     }
 
     /** Returns whether the role is an entity that is never updated and reads no other rows, or its natural id. */

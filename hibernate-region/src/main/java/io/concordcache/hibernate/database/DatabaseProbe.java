@@ -58,7 +58,7 @@ public final class DatabaseProbe {
     private final ReplicaDetector replicas;
     private final DatabaseSettings.Handling hiddenTriggers;
     private final boolean isAmbiguous;
-    private final boolean respectsIsolation;
+    private final SnapshotIsolationCheck snapshotIsolation;
     private final RowVisibility visibility;
     private final UnseenWriteReport unseenWrites;
     private final PossibleViews possibleViews;
@@ -91,7 +91,7 @@ public final class DatabaseProbe {
         this.unseenWrites = unseenWrites;
         this.replicas = replicas;
         hiddenTriggers = settings.visibility().hiddenTriggers();
-        respectsIsolation = settings.visibility().isolation() == DatabaseSettings.Handling.RESPECT;
+        snapshotIsolation = new SnapshotIsolationCheck(factory, settings.visibility());
         this.factory = factory;
         this.mapping = mapping;
         identity = settings.database().isEmpty() ? null : settings.database();
@@ -191,6 +191,11 @@ public final class DatabaseProbe {
 
     public UnseenWriteReport unseenWrites() {
         return unseenWrites;
+    }
+
+    /** Returns which tables rely on the database to detect lost updates. */
+    public SnapshotIsolationCheck snapshotIsolation() {
+        return snapshotIsolation;
     }
 
     /** Returns which rows all connections share. Does not block. */
@@ -420,17 +425,12 @@ public final class DatabaseProbe {
             publish(Connections.run(factory, connection -> {
                 mvcc = MvccDatabase.of(connection);
                 isolation = connection.getTransactionIsolation();
+                snapshotIsolation.run(connection);
                 var unused = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
-                DatabaseSchema found = readFirst(connection);
-                if (respectsIsolation
-                        && mvcc == MvccDatabase.MYSQL
-                        && Objects.equals(isolation, Connection.TRANSACTION_REPEATABLE_READ)) {
-                    SnapshotIsolationCheck.run(connection, factory);
-                }
-                return found;
+                return readFirst(connection);
             }));
         } catch (SQLException | RuntimeException | AbstractMethodError e) { // old drivers lack getSchema
             if (!hasWarned) {

@@ -1,42 +1,112 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.config.DatabaseSettings;
+import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.hibernate.cache.spi.access.AccessType;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.MariaDBDialect;
+import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
 import org.slf4j.Logger;
 
-/** Warns if hits keep MariaDB's {@code innodb_snapshot_isolation} from detecting lost updates. Preventing that would cost each transaction a statement (ADR 49). */
-final class SnapshotIsolationCheck {
+/**
+ * Tells which tables rely on MariaDB's {@code innodb_snapshot_isolation} to detect lost updates. It detects only changes after the snapshot, which a hit
+ * does not fix (ADR 49). Thread-safe.
+ */
+public final class SnapshotIsolationCheck {
     private static final Logger LOG = Log.of(SnapshotIsolationCheck.class);
 
-    private SnapshotIsolationCheck() {}
+    /** The query spaces of the entities and collections that can be updated without a version check. */
+    private final Set<Object> spaces = new HashSet<>();
 
-    /** @param connection one of Concord's own, to MySQL or MariaDB */
-    static void run(Connection connection, SessionFactoryImplementor factory) {
-        Set<String> unversioned = new TreeSet<>();
-        factory.getMappingMetamodel().forEachEntityDescriptor(entity -> {
-            if (entity.canReadFromCache()
-                    && entity.isMutable()
-                    && entity.getCacheAccessStrategy().getAccessType() != AccessType.READ_ONLY
-                    && !entity.isVersioned()
-                    && !entity.optimisticLockStyle().isAllOrDirty()) {
-                unversioned.add(entity.getRootEntityName());
+    /** The names of those that are cached. */
+    private final Set<String> cached = new TreeSet<>();
+
+    /** Until the server has answered, this is MariaDB's default. */
+    private volatile boolean isOn;
+
+    private boolean hasWarned;
+
+    SnapshotIsolationCheck(SessionFactoryImplementor factory, DatabaseSettings settings) {
+        Dialect dialect = factory.getJdbcServices().getDialect();
+        if (settings.isolation() == DatabaseSettings.Handling.RESPECT && dialect instanceof MySQLDialect) {
+            factory.getMappingMetamodel().forEachEntityDescriptor(this::add);
+            factory.getMappingMetamodel().forEachCollectionDescriptor(this::add);
+        }
+        isOn = dialect instanceof MariaDBDialect && !spaces.isEmpty();
+    }
+
+    private void add(EntityPersister entity) {
+        boolean isCached = entity.canReadFromCache();
+        if (entity.isMutable()
+                && !(isCached && entity.getCacheAccessStrategy().getAccessType() == AccessType.READ_ONLY)
+                && !entity.isVersioned()
+                && !entity.optimisticLockStyle().isAllOrDirty()) {
+            Collections.addAll(spaces, (Object[]) entity.getQuerySpaces());
+            if (isCached) {
+                cached.add(entity.getRootEntityName());
             }
-        });
+        }
+    }
+
+    private void add(CollectionPersister collection) {
+        if (collection.isMutable()
+                && !collection.isInverse()
+                && !collection.getOwnerEntityPersister().isVersioned()) {
+            Collections.addAll(spaces, (Object[]) collection.getCollectionSpaces());
+            if (collection.hasCache()) {
+                cached.add(collection.getOwnerEntityPersister().getRootEntityName());
+            }
+        }
+    }
+
+    /** Returns whether any table relies on the variable. */
+    public boolean isOn() {
+        return isOn;
+    }
+
+    /** Returns whether one of these query spaces relies on the variable. */
+    public boolean protects(Collection<?> querySpaces) {
+        return isOn && querySpaces.stream().anyMatch(spaces::contains);
+    }
+
+    /** Reads the variable on a connection of Concord's own. Is called by one thread at a time. */
+    void run(Connection connection) {
+        if (spaces.isEmpty()) {
+            return;
+        }
         try {
-            Connections.forEachRow(connection, "show variables like 'innodb_snapshot_isolation'", List.of(), row -> {
-                if (row.getString(2).equals("ON") && !unversioned.isEmpty()) {
-                    LOG.warn(
-                            "innodb_snapshot_isolation detects a lost update only after a transaction's first select, which a cache hit replaces."
-                                    + " If you rely on it, give these entities a @Version: {} (see docs/databases.md)",
-                            unversioned);
-                }
-            });
+            List<String> values = new ArrayList<>();
+            Connections.forEachRow(
+                    connection,
+                    "show variables like 'innodb_snapshot_isolation'",
+                    List.of(),
+                    row -> values.add(row.getString(2)));
+            isOn = values.contains("ON");
+            if (isOn
+                    && !cached.isEmpty()
+                    && !hasWarned
+                    && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ) {
+                hasWarned = true;
+                LOG.warn(
+                        "innodb_snapshot_isolation detects a lost update only after a transaction's first select. So a transaction that is not read-only"
+                                + " gets these entities from the cache only after one: {}. This needs no action. To save that select, give them a @Version,"
+                                + " or set {}isolation=ignore and accept lost updates (see docs/databases.md)",
+                        cached,
+                        RegionSettings.PREFIX);
+            }
         } catch (SQLException e) {
             LOG.debug("Cannot read innodb_snapshot_isolation", e);
         }

@@ -91,6 +91,9 @@ final class ReferenceWalk {
     /** Whether one of the statements is for an entity or collection that is not mapped as cacheable. */
     private boolean needsUncached;
 
+    /** Whether one is for an entry that the transaction's isolation level forbids. */
+    private boolean isIsolated;
+
     private ReferenceWalk(
             SharedSessionContractImplementor session,
             KeyCodec keys,
@@ -141,9 +144,12 @@ final class ReferenceWalk {
         return statements == 0 ? planned : null;
     }
 
-    /** Returns the reason for refusing the hit, which is the given one unless data that is not cacheable has added to its cost. */
+    /** Returns the reason for refusing the hit, which is the given one unless data that is not cacheable, or the isolation level, has added to its cost. */
     MissReason missReason(MissReason general) {
-        return needsUncached ? MissReason.BYPASSED_UNCACHED_ASSOCIATION : general;
+        if (needsUncached) {
+            return MissReason.BYPASSED_UNCACHED_ASSOCIATION;
+        }
+        return isIsolated ? MissReason.BYPASSED_ISOLATION : general;
     }
 
     /** Starts at a value that has been read. */
@@ -214,7 +220,7 @@ final class ReferenceWalk {
         } else if (!fetches.isPlan() && FetchPlans.affect(session, target.reference.entity())) {
             // Loading an element alone would apply the plan to it, which may take further statements.
             count(target.reference.path() != null && target.isOneOfMany() ? 2 : 1, target.reference, target.owner);
-        } else if (target.role.isReadable(session, target.key, target.reference.entity())) {
+        } else if (isReadable(target)) {
             if (keepsCost) {
                 collectionCosts.put(target.key, 0);
             }
@@ -222,6 +228,12 @@ final class ReferenceWalk {
         } else {
             count(1, target.reference, target.owner);
         }
+    }
+
+    private boolean isReadable(Target target) {
+        MissReason bypass = target.role.bypassReason(session, target.key, target.reference.entity());
+        isIsolated |= bypass == MissReason.BYPASSED_ISOLATION;
+        return bypass == null;
     }
 
     private void countLoad(Target target) {

@@ -70,6 +70,17 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         return SessionInternals.readsHistory(session) ? MissReason.BYPASSED_SESSION : null;
     }
 
+    private boolean isolationAllowsHit(SharedSessionContractImplementor session) {
+        TransactionSync transaction = TransactionSync.of(session);
+        return transaction.view().allowsHits()
+                && !(context()
+                                .database()
+                                .snapshotIsolation()
+                                .protects(TimestampsRegionImpl.tablesOf(
+                                        transaction.reads().query()))
+                        && transaction.view().mayMissConflicts());
+    }
+
     private Bytes key(Object key, SharedSessionContractImplementor session) {
         TimeZone zone = session.getJdbcTimeZone();
         String variant = SessionInternals.hasOwnTimeZone(session) ? "|" + (zone == null ? "" : zone.getID()) : "";
@@ -79,7 +90,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
         MissReason bypass = bypassReason(session);
-        if (bypass != null || !TransactionSync.of(session).view().allowsHits()) {
+        if (bypass != null || !isolationAllowsHit(session)) {
             lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.jdbc.StreamingState;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -32,6 +33,24 @@ final class SelectPolicy {
         Object row = result instanceof List<?> rows && !rows.isEmpty() ? rows.get(0) : result;
         return (GeneratedSelect.isLoader(statement, execution) || hasEntity(row, execution.getSession()))
                 && requestsNoLock(statement);
+    }
+
+    /** As {@link #isPlainRead}, but also accepts a value from a table. Under an impossible condition, an aggregate is null or zero. */
+    static boolean fixesSnapshot(JdbcOperationQuery statement, ExecutionContext execution, @Nullable Object result) {
+        Set<String> tables = statement.getAffectedTableNames();
+        return isPlainRead(statement, execution, result)
+                || (tables != null
+                        && !tables.isEmpty()
+                        && result instanceof List<?> rows
+                        && !rows.isEmpty()
+                        && hasValue(rows.get(0))
+                        && requestsNoLock(statement));
+    }
+
+    private static boolean hasValue(@Nullable Object row) {
+        return row instanceof Object[] columns
+                ? Stream.of(columns).anyMatch(SelectPolicy::hasValue)
+                : row != null && !(row instanceof Number number && number.doubleValue() == 0);
     }
 
     private static boolean hasEntity(@Nullable Object row, SharedSessionContractImplementor session) {

@@ -144,6 +144,11 @@ public final class StatementInvalidator implements StatementListener {
         if (query != null && !context.values().roundTrips().keepsParameter(type, value, execution.getSession())) {
             query.markKeyAmbiguous();
         }
+        if (transaction.view().mayHaveJustFixedSnapshot()
+                && context.database().snapshotIsolation().isOn()
+                && SelectPolicy.fixesSnapshot(statement, execution, result)) {
+            transaction.view().onSnapshotFixed();
+        }
     }
 
     @Override

@@ -56,6 +56,16 @@ public final class ReadView {
     private boolean mayHaveSnapshot;
     private boolean hasQueried;
     private boolean hasReadPlainly;
+
+    /** Whether the current query has reached the database, and whether a query is known to have fixed the snapshot. */
+    private boolean hasSentQuery;
+
+    private boolean hasFixedSnapshot;
+    private boolean isInQuery;
+
+    /** While a query runs, Hibernate replaces the session's setting by the query's. */
+    private boolean wasReadOnlyBeforeQuery;
+
     private boolean hasWarned;
     private @Nullable Connection examined;
     private ServerRole server = ServerRole.PRIMARY;
@@ -132,6 +142,7 @@ public final class ReadView {
         // In JTA, others use the transaction's connection unseen.
         mayHaveSnapshot = isImplicit || SessionInternals.usesJta(session) || ConnectionObserver.isProvided(session);
         hasQueried &= isImplicit;
+        hasFixedSnapshot &= isImplicit;
         hasReadPlainly = false;
         hasWarned = false;
         examined = null;
@@ -193,6 +204,7 @@ public final class ReadView {
         }
         mayHaveSnapshot = true;
         hasQueried = false;
+        hasFixedSnapshot = false;
         isImplicit = true;
     }
 
@@ -222,6 +234,7 @@ public final class ReadView {
     /** Asks all that loads depend on now, because a driver that streams rows accepts no other statement. */
     void beforeQuery(Connection connection) {
         hasQueried = true;
+        hasSentQuery = true;
         examine(connection);
         hasReadUncommitted |= isolation.readsUncommitted();
         if (hasReadUncommitted) {
@@ -324,6 +337,36 @@ public final class ReadView {
         return rule != IsolationRule.DIRTY_READS;
     }
 
+    /** Returns whether the transaction may write, and MariaDB would not notice a concurrent change of what it reads from the cache now. */
+    public boolean mayMissConflicts() {
+        return !hasFixedSnapshot
+                && session.isTransactionInProgress()
+                && rule() == IsolationRule.SNAPSHOT
+                && !(isInQuery ? wasReadOnlyBeforeQuery : session.isDefaultReadOnly())
+                && !database.spring().isReadOnly();
+    }
+
+    void setQueryDue(boolean isDue) {
+        if (isDue) {
+            hasSentQuery = false;
+            wasReadOnlyBeforeQuery = isInQuery ? wasReadOnlyBeforeQuery : session.isDefaultReadOnly();
+        }
+        isInQuery = isDue;
+    }
+
+    boolean isQueryDue() {
+        return isInQuery;
+    }
+
+    /** Returns whether the query that has just ended may be the one that has fixed the snapshot. A cached result fixes none. */
+    public boolean mayHaveJustFixedSnapshot() {
+        return hasSentQuery && !hasFixedSnapshot;
+    }
+
+    public void onSnapshotFixed() {
+        hasFixedSnapshot = true;
+    }
+
     private void warnOfNoHits(String cause) {
         if (!hasWarned) {
             hasWarned = true;
@@ -347,6 +390,7 @@ public final class ReadView {
 
     /** Notes SQL that may end the database's transaction, and its snapshot. */
     void onPossibleCommit() {
+        hasFixedSnapshot = false;
         hasReadPlainly = false;
     }
 

@@ -30,7 +30,6 @@ public final class SessionConnection {
     private @Nullable Connection driver;
 
     private boolean mayHaveNewSettings;
-    private boolean isQueryDue;
     private boolean observesReleases;
     private boolean observesCompletion;
     private boolean hasImplicitWrites;
@@ -59,7 +58,7 @@ public final class SessionConnection {
 
     /** Announces a query, which the query cache may answer without the connection. */
     public void setQueryDue(boolean isDue) {
-        isQueryDue = isDue;
+        view.setQueryDue(isDue);
     }
 
     /** Locks what was postponed if the statement may commit, as DDL, a procedure or a script does. */
@@ -111,7 +110,7 @@ public final class SessionConnection {
                         && SessionInternals.abortsOnError(session)) {
                     driver = DriverConnections.of(connection);
                 }
-                if (isQueryDue) {
+                if (view.isQueryDue()) {
                     view.beforeQuery(connection);
                 }
             }

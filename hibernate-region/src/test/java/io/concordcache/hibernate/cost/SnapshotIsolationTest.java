@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** MariaDB cannot detect a lost update whose read was a hit. */
+/** MariaDB cannot detect a lost update whose read was a hit, so startup announces a select for each transaction. */
 @Tag("system")
 class SnapshotIsolationTest extends FamilyFixture {
     @Entity(name = "Plain")
@@ -34,7 +34,8 @@ class SnapshotIsolationTest extends FamilyFixture {
             assertThat(log.all())
                     .filteredOn(line -> line.contains("lost update"))
                     .hasSize(warnings)
-                    .allMatch(line -> line.contains("[" + Plain.class.getName() + "]"));
+                    .allMatch(line ->
+                            line.contains("[" + Plain.class.getName() + "]") && line.contains("To save that select"));
         }
     }
 }

@@ -179,16 +179,11 @@ abstract class WalletFixture {
                 "insert into Ledger(id, balance) values (1, 100)");
     }
 
-    /** Repeats a read until the cache answers it. */
+    /** Repeats a read without a transaction until the cache answers it. */
     void warm(Consumer<Session> read) {
-        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> selects(readOnly(read)) == 0);
-    }
-
-    static Consumer<Session> readOnly(Consumer<Session> read) {
-        return session -> {
-            session.setDefaultReadOnly(true);
-            read.accept(session);
-        };
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> Databases.selects(node, () -> node.inSession(read::accept)) == 0);
     }
 
     long selects(Consumer<Session> work) {

@@ -1,0 +1,50 @@
+package io.concordcache.spring.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.stress.Database;
+import jakarta.persistence.EntityManagerFactory;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** With MariaDB's {@code innodb_snapshot_isolation}, only a transaction that may write begins with a select. */
+@Tag("system")
+class LostUpdateTest {
+    @Test
+    void aWriterIsRefusedAndAReaderHits() throws IOException {
+        String url = SharedServers.take(Database.MARIADB).createDatabase();
+        DatabaseServer.execute(
+                url,
+                "create table account (id bigint primary key, balance int, name varchar(255))",
+                "insert into account (id, balance) values (1, 100)");
+        try (HikariDataSource pool = Bank.pool(url + "&sessionVariables=innodb_snapshot_isolation=ON")) {
+            Bank.withSecondLevelCache(pool).run(context -> {
+                Bank bank = new Bank(context);
+                await().until(() -> {
+                    bank.read(() -> bank.account(1));
+                    return context.getBean(EntityManagerFactory.class)
+                            .getCache()
+                            .contains(Account.class, 1L);
+                });
+                bank.update(1, 200); // only a hit still returns 100
+
+                assertThat(bank.read(() -> bank.account(1)).balance).isEqualTo(100);
+                // With open-in-view, Spring does not make the session read-only.
+                assertThat(bank.inView(() -> bank.read(() -> bank.account(1))).balance)
+                        .isEqualTo(100);
+                assertThatThrownBy(() -> bank.write(() -> {
+                            Account account = bank.account(1);
+                            DatabaseServer.execute(url, "update account set balance = balance + 10");
+                            return ++account.balance;
+                        }))
+                        .hasStackTraceContaining("Record has changed since last read");
+            });
+        }
+    }
+}
