@@ -50,6 +50,17 @@ public final class Callers {
         return isInCall(frame -> frame.getMethodName().startsWith("upsert"));
     }
 
+    /** Returns whether Hibernate is constructing a procedure call. */
+    static boolean isNewProcedureCall() {
+        String call = Coupling.CALL_RESULT_MAPPINGS.member().getDeclaringClass().getName();
+        return isInCall(frame -> frame.getClassName().equals(call));
+    }
+
+    /** Returns whether the application has called {@code executeUpdate}. */
+    static boolean isExecuteUpdate() {
+        return isInCall(frame -> frame.getMethodName().equals("executeUpdate"));
+    }
+
     public static boolean isLockUpgrade() {
         return isCalledFrom(Coupling.UPGRADE_LOCK::hasName);
     }

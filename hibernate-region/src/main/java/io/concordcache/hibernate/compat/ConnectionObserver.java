@@ -10,6 +10,7 @@ import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.service.ServiceRegistry;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.jspecify.annotations.Nullable;
 
 /** Reports who takes a session's JDBC connection. The connection itself is not wrapped, because applications cast it to their driver's class. */
 public final class ConnectionObserver {
@@ -71,6 +72,13 @@ public final class ConnectionObserver {
         if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
             observed.onOperation();
             observed.users.beforeSelect(session, GeneratedSelect.isLoader(select, execution));
+        }
+    }
+
+    /** Precedes the preparation of each procedure call. */
+    static void beforeCall(SharedSessionContractImplementor session, @Nullable DeclaredCall call) {
+        if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.beforeCall(call);
         }
     }
 

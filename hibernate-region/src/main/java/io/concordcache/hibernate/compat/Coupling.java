@@ -57,6 +57,18 @@ enum Coupling {
     COORDINATE_WORK(Need.ALWAYS, "engine.jdbc.spi.JdbcCoordinator#coordinateWork/1"),
     STATELESS_REFRESH(Need.ALWAYS, "internal.StatelessSessionImpl#refresh/3"),
 
+    BUILD_RESULT_MAPPING(Need.ALWAYS, "sql.results.jdbc.spi.JdbcValuesMappingProducerProvider#buildResultSetMapping/3"),
+    CALL_RESULT_MAPPINGS(
+            Need.ALWAYS,
+            "procedure.internal.ProcedureCallImpl#getResultSetMappings/0",
+            "procedure.internal.ProcedureCallImpl#getResultSetMapping/0"),
+    RESULT_BUILDERS(
+            Need.ALWAYS,
+            "query.results.spi.ResultSetMapping#getResultBuilders/0",
+            "query.results.ResultSetMapping#getResultBuilders/0"),
+    CALL_RESULT_CLASS(Need.ALWAYS, "procedure.internal.EntityDomainResultBuilder#entityDescriptor"),
+    INTERPRET_CALL(Need.ALWAYS, "procedure.spi.CallableStatementSupport#interpretCall/1"),
+
     QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),
     QUERY_FILTERS(Need.QUERY_CACHE, "cache.spi.QueryKey#enabledFilterNames"),
     QUERY_HASH(Need.QUERY_CACHE, "cache.spi.QueryKey#hashCode"),

@@ -13,15 +13,25 @@ import org.hibernate.service.spi.Stoppable;
 import org.hibernate.sql.ast.spi.ParameterMarkerStrategy;
 import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
+import org.jspecify.annotations.Nullable;
 
 /** Replaces the executors of statements. Not a dynamic proxy, because Hibernate asks it for the dialect all the time. Thread-safe. */
 @SuppressWarnings("serial") // as Hibernate's own, it is never serialized
 final class DecoratedJdbcServices implements JdbcServices, Stoppable {
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
     private final JdbcServices target;
     private final JdbcSelectExecutor selects;
     private final JdbcMutationExecutor mutations;
+    private final ProcedureObserver procedures;
+    private volatile @Nullable JdbcEnvironment environmentOfCalls;
 
-    DecoratedJdbcServices(JdbcServices target, JdbcSelectExecutor selects, JdbcMutationExecutor mutations) {
+    DecoratedJdbcServices(
+            JdbcServices target,
+            JdbcSelectExecutor selects,
+            JdbcMutationExecutor mutations,
+            ProcedureObserver procedures) {
+        this.procedures = procedures;
         this.target = target;
         this.selects = selects;
         this.mutations = mutations;
@@ -46,7 +56,15 @@ final class DecoratedJdbcServices implements JdbcServices, Stoppable {
 
     @Override
     public JdbcEnvironment getJdbcEnvironment() {
-        return target.getJdbcEnvironment();
+        if (!procedures.hasSeenCall() || !ProcedureObserver.isCall(STACK.getCallerClass())) {
+            return target.getJdbcEnvironment();
+        }
+        JdbcEnvironment known = environmentOfCalls;
+        if (known == null) {
+            known = procedures.decorate(target.getJdbcEnvironment());
+            environmentOfCalls = known;
+        }
+        return known;
     }
 
     @Override

@@ -19,6 +19,9 @@ final class ObservedConnection implements LogicalConnectionImplementor {
     /** Set from a request that was taken for Spring's, until the transaction that must follow it. */
     private @Nullable Connection unconfirmed;
 
+    /** Set until Hibernate prepares that call. */
+    private @Nullable DeclaredCall call;
+
     ObservedConnection(
             LogicalConnectionImplementor target,
             ConnectionUserFinder users,
@@ -36,8 +39,15 @@ final class ObservedConnection implements LogicalConnectionImplementor {
         if (connection != null) {
             listener.accept(connection, user);
             unconfirmed = user == ConnectionUser.SPRING_BEGIN ? connection : null;
+            if (call != null && user == ConnectionUser.HIBERNATE) {
+                return call.observe(connection, () -> call = null);
+            }
         }
         return connection;
+    }
+
+    void beforeCall(@Nullable DeclaredCall next) {
+        call = next;
     }
 
     void onTransactionBegin() {
@@ -45,6 +55,7 @@ final class ObservedConnection implements LogicalConnectionImplementor {
     }
 
     void onOperation() {
+        call = null; // it has failed before it was prepared
         correctLastUser();
         users.onOperation();
     }

@@ -35,9 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDecorators {
 
     private final Function<SessionFactoryImplementor, @Nullable StatementListener> listeners;
+    private final ProcedureObserver procedures;
 
     private ServiceDecorators(Function<SessionFactoryImplementor, @Nullable StatementListener> listeners) {
         this.listeners = listeners;
+        procedures = new ProcedureObserver(listeners);
     }
 
     /**
@@ -155,6 +157,9 @@ public final class ServiceDecorators {
 
     private JdbcValuesMappingProducerProvider decorate(JdbcValuesMappingProducerProvider provider) {
         return Proxies.of(JdbcValuesMappingProducerProvider.class, provider, (method, arguments, invocation) -> {
+            if (Coupling.BUILD_RESULT_MAPPING.hasName(method)) {
+                procedures.onResultMapping((String) arguments[0], (Boolean) arguments[1]);
+            }
             Object result = invocation.proceed();
             return result instanceof JdbcValuesMappingProducer producer
                             && Coupling.BUILD_PRODUCER.hasName(method)
@@ -176,7 +181,7 @@ public final class ServiceDecorators {
                         method,
                         arguments,
                         ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
-        return new DecoratedJdbcServices(services, selects, mutations);
+        return new DecoratedJdbcServices(services, selects, mutations, procedures);
     }
 
     private @Nullable Object aroundStatement(

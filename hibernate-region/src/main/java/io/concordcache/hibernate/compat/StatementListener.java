@@ -17,6 +17,9 @@ public interface StatementListener {
     /** Precedes a load, or an HQL, criteria or native statement. */
     Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
 
+    /** Precedes a procedure call that declares query spaces, which is described as a native statement. */
+    Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call);
+
     /** Receives a parameter of a cacheable query or of its filters, as it goes to JDBC, unless it is an immutable JDK value. Precedes the lookup. */
     void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value);
 

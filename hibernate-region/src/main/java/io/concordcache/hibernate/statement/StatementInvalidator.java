@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.compat.DeclaredCall;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
@@ -67,14 +68,25 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
         return BulkStatements.isWrite(statement)
-                ? beforeBulkStatement(execution.getSession(), statement)
+                ? beforeBulkStatement(execution.getSession(), statement, () -> {})
                 : beforeQuery(execution, statement);
     }
 
-    private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+    @Override
+    public Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call) {
+        Runnable release =
+                beforeBulkStatement(session, call, () -> lockSpaces(session, DeclaredCall.clearRoles(session, call)));
+        TransactionSync.of(session).connection().afterLocksOfCall(call.getSqlString());
+        return release;
+    }
+
+    /** @param cleanup does what Hibernate has not done for the statement */
+    private Runnable beforeBulkStatement(
+            SharedSessionContractImplementor session, JdbcOperationQuery statement, Runnable cleanup) {
         TransactionSync.of(session).reads().forgetLastQuery();
         TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
         Runnable release = TransactionSync.of(session).locks().lockForStatement(() -> {
+            cleanup.run();
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             SessionLocks locks = TransactionSync.of(session).locks();
             List<RoleHandle> announced = locks.rows().takeAnnounced();
@@ -135,6 +147,11 @@ public final class StatementInvalidator implements StatementListener {
         if (!transaction.view().hasReadPlainly() && SelectPolicy.isPlainRead(statement, execution, result)) {
             transaction.view().onPlainRead();
         }
+        if (transaction.view().mayHaveJustFixedSnapshot()
+                && context.database().snapshotIsolation().isOn()
+                && SelectPolicy.fixesSnapshot(statement, execution, result)) {
+            transaction.view().onSnapshotFixed();
+        }
     }
 
     @Override
@@ -143,11 +160,6 @@ public final class StatementInvalidator implements StatementListener {
                 TransactionSync.of(execution.getSession()).reads().query();
         if (query != null && !context.values().roundTrips().keepsParameter(type, value, execution.getSession())) {
             query.markKeyAmbiguous();
-        }
-        if (transaction.view().mayHaveJustFixedSnapshot()
-                && context.database().snapshotIsolation().isOn()
-                && SelectPolicy.fixesSnapshot(statement, execution, result)) {
-            transaction.view().onSnapshotFixed();
         }
     }
 

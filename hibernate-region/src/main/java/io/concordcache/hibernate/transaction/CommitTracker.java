@@ -72,7 +72,7 @@ final class CommitTracker {
         }
     }
 
-    private void beforeSql(String sql) {
+    void beforeSql(String sql) {
         if (transaction.get().hasWriters() && SqlEffect.of(sql, dialect()) != SqlEffect.NONE) {
             transaction.get().recordPossibleCommit();
         }

@@ -92,6 +92,11 @@ public final class SessionConnection {
         }
     }
 
+    /** Follows the locks of a procedure call, which Hibernate has prepared before the transaction had written anything. */
+    public void afterLocksOfCall(String sql) {
+        commits.beforeSql(sql);
+    }
+
     public void onUse(Connection connection, ConnectionUser user) {
         switch (user) {
             case SPRING_BEGIN -> view.onPreparedBySpring();

@@ -39,6 +39,11 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
+    public Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call) {
+        return next.beforeCall(session, call);
+    }
+
+    @Override
     public void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value) {
         next.onMutableParameter(execution, type, value);
     }

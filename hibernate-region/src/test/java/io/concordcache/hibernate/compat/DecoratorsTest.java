@@ -79,7 +79,8 @@ class DecoratorsTest {
         JdbcServices decorator = new DecoratedJdbcServices(
                 recording(JdbcServices.class),
                 (JdbcSelectExecutor) sample(JdbcSelectExecutor.class),
-                (JdbcMutationExecutor) sample(JdbcMutationExecutor.class));
+                (JdbcMutationExecutor) sample(JdbcMutationExecutor.class),
+                new ProcedureObserver(factory -> null));
         assertForwards(JdbcServices.class, decorator, "getJdbcSelectExecutor", "getJdbcMutationExecutor");
     }
 

@@ -18,7 +18,9 @@ import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.NamedStoredProcedureQuery;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.StoredProcedureParameter;
 import jakarta.persistence.Version;
 import java.io.IOException;
 import java.sql.Statement;
@@ -47,6 +49,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietHibernate.class)
 abstract class BankFixture {
     @Entity(name = "Account")
+    @NamedStoredProcedureQuery(
+            name = "script",
+            procedureName = "run_script",
+            parameters = @StoredProcedureParameter(type = String.class))
     static class Account {
         @Id
         long id;

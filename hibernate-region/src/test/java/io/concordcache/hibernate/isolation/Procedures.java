@@ -13,12 +13,12 @@ public final class Procedures {
         connection.commit();
     }
 
-    /** Runs a script, and returns the result of the query that ends it. */
-    public static ResultSet run(Connection connection, String script, String query) throws SQLException {
+    /** Runs a script, and returns the second account. H2 also calls this without a script, to learn the columns. */
+    public static ResultSet run(Connection connection, String script) throws SQLException {
         Statement statement = connection.createStatement();
         if (!connection.getMetaData().getURL().equals("jdbc:columnlist:connection")) {
             statement.execute(script);
         }
-        return statement.executeQuery(query);
+        return statement.executeQuery("select * from Account where id = 2");
     }
 }

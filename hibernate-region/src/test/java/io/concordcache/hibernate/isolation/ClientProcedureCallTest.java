@@ -1,0 +1,15 @@
+package io.concordcache.hibernate.isolation;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.WithoutReadTimeout;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@WithoutReadTimeout
+@Tag("one-version")
+class ClientProcedureCallTest extends ProcedureCallTest {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}
