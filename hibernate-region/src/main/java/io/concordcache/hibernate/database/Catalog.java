@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,14 @@ interface Catalog {
 
     /** One column of a foreign key. */
     record Link(ForeignKey key, String column, String referenced) {}
+
+    /** Collects the tables and views that a view reads, directly or through other views. */
+    final class ViewSources {
+        final Set<TableName> tables = new HashSet<>();
+
+        /** Whether the catalog names all of them. */
+        boolean isComplete = true;
+    }
 
     /** Fills in the description of each table that exists. */
     void describe(Map<TableName, TableDescription> tables) throws SQLException;

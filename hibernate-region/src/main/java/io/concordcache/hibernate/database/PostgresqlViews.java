@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.database.Catalog.TableName;
+import io.concordcache.hibernate.database.Catalog.ViewSources;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -66,7 +66,8 @@ final class SchemaReader {
         }
         Map<String, View> views = new HashMap<>(known.views());
         views.keySet().removeIf(view -> byName.containsKey(SqlNames.normalize(view)));
-        for (Map.Entry<Catalog.TableName, ViewSources> view : catalog.views().entrySet()) {
+        for (Map.Entry<Catalog.TableName, Catalog.ViewSources> view :
+                catalog.views().entrySet()) {
             views.put(Objects.requireNonNull(qualifiedNames.get(view.getKey())), readView(view.getValue()));
         }
         return merge(known, byName, views);
@@ -78,7 +79,7 @@ final class SchemaReader {
                 .toList();
     }
 
-    private View readView(ViewSources sources) throws SQLException {
+    private View readView(Catalog.ViewSources sources) throws SQLException {
         Set<String> names = new HashSet<>();
         for (Catalog.TableName table : sources.tables) {
             names.add(SqlNames.normalize(table.name()));

@@ -53,7 +53,7 @@ public final class SqlNames {
                 .collect(Collectors.toCollection(HashSet::new));
         omitted.add("dual");
         return sources.stream()
-                .filter(each -> !sql.startsWith("(", each.end()))
+                .filter(each -> !sql.substring(each.end()).stripLeading().startsWith("("))
                 .map(MatchResult::group)
                 .filter(name -> RELATION.matcher(name).matches() && !omitted.contains(qualified(name)))
                 .collect(Collectors.toSet());

@@ -14,6 +14,7 @@ import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.RootClass;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ public final class ViewCandidates {
         for (Dependency each : analysis.dependencies()) {
             addReader(each.table(), each.role(), cached, graph.spacesReading(each));
         }
+        metadata.getCollectionBindings().forEach(each -> addLinks(metadata, each, cached));
         analysis.unmappedSources().forEach((role, sources) -> {
             if (!declaringRoles.contains(role.name()) && (cachesQueries || cached.contains(role))) {
                 for (String source : sources) {
@@ -85,12 +87,26 @@ public final class ViewCandidates {
 
     private void addReader(String table, Role role, Set<Role> cached, Set<String> spaces) {
         if (!declaringRoles.contains(role.name()) && !declared.containsKey(table)) {
-            Readers ofTable = readers.computeIfAbsent(table, first -> new Readers(new HashSet<>(), new HashSet<>()));
+            Readers ofTable = collected(table);
             ofTable.spaces().addAll(spaces);
             if (cached.contains(role)) {
                 ofTable.roles().add(role);
             }
         }
+    }
+
+    /** A foreign key keeps the elements of a many-to-many collection in a table, but not in a view. */
+    private void addLinks(Metadata metadata, Collection collection, Set<Role> cached) {
+        Role role = new Role(Role.Kind.COLLECTION, collection.getRole());
+        PersistentClass element = Bindings.target(metadata, collection.getElement());
+        if (element != null && !collection.isOneToMany() && cached.contains(role) && !hasSynchronize(role)) {
+            Bindings.tables(element)
+                    .forEach(table -> collected(Bindings.name(table)).roles().add(role));
+        }
+    }
+
+    private Readers collected(String table) {
+        return readers.computeIfAbsent(table, first -> new Readers(new HashSet<>(), new HashSet<>()));
     }
 
     private static QualifiedTableName parse(String source, SessionFactoryImplementor factory) {
@@ -111,7 +127,7 @@ public final class ViewCandidates {
         return unmapped;
     }
 
-    /** Returns what follows the tables of a view with this name. That excludes all for which {@code @Synchronize} decides. */
+    /** Returns what follows the tables of a view with this name. That excludes all that already follow a {@code @Synchronize}. */
     Readers readersOf(String name) {
         return readers.getOrDefault(name, Readers.NONE);
     }

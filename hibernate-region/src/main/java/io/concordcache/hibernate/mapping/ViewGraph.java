@@ -30,7 +30,8 @@ public final class ViewGraph {
         views.forEach((qualified, view) -> {
             String name = SqlNames.normalize(qualified);
             Readers readers = readersOf(qualified);
-            for (String table : view.tables()) {
+            Set<String> declared = candidates.declaredTablesOf(name);
+            for (String table : declared == null ? view.tables() : declared) {
                 spaces.computeIfAbsent(table, first -> new HashSet<>()).addAll(readers.spaces());
                 readers.roles()
                         .forEach(role -> origins.computeIfAbsent(
@@ -38,7 +39,7 @@ public final class ViewGraph {
                                         first -> new HashSet<>())
                                 .add(name));
             }
-            if (!view.isComplete()) {
+            if (!view.isComplete() && declared == null) {
                 incomplete.put(qualified, readers);
             }
             written.put(keyOf(qualified), writtenThrough(name, view));

@@ -5,7 +5,9 @@ import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.compat.StatementListener;
+import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.PossibleViews;
 import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
@@ -13,9 +15,11 @@ import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.KeySource;
 import io.concordcache.hibernate.mapping.MappedTable;
+import io.concordcache.hibernate.mapping.Readers;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
@@ -26,7 +30,9 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.exception.SQLGrammarException;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
@@ -103,9 +109,22 @@ public final class StatementInvalidator implements StatementListener {
                 if (known == null) {
                     clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
                 } else {
-                    BulkStatements.changesOf(statement, table, known.schema)
-                            .forEach(change ->
-                                    clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT));
+                    clear(
+                            session,
+                            context.database().possibleViews().readersOfMissing(table.name()),
+                            ClearCause.BULK_STATEMENT);
+                    ViewGraph views = context.database().views();
+                    boolean writesView =
+                            !views.tablesBehind(space).isEmpty() && BulkStatements.mayTarget(statement, table);
+                    for (TableChange change : BulkStatements.changesOf(statement, table, known.schema)) {
+                        clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT);
+                        if (writesView) {
+                            clear(
+                                    session,
+                                    views.readersBehind(space, change.type(), known.graph),
+                                    ClearCause.BULK_STATEMENT);
+                        }
+                    }
                 }
             }
             lockSpaces(session, spaces);
@@ -121,11 +140,10 @@ public final class StatementInvalidator implements StatementListener {
         context.checkTenant(execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         transaction.view().awaitUnlocksOfSpaces();
-        context.database()
-                .beforeRead(
-                        query.getAffectedTableNames(),
-                        execution.getSession(),
-                        () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query));
+        BooleanSupplier mayUseSession =
+                () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query);
+        context.database().lookForUnmappedSources(query.getSqlString(), execution.getSession(), mayUseSession);
+        context.database().beforeRead(query.getAffectedTableNames(), execution.getSession(), mayUseSession);
         if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());
         }
@@ -180,6 +198,9 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public void onFailure(SharedSessionContractImplementor session, RuntimeException failure) {
         TransactionSync.of(session).locks().onStatementFailure(failure);
+        if (failure instanceof SQLGrammarException) {
+            context.database().onInvalidStatement();
+        }
     }
 
     @Override
@@ -198,14 +219,18 @@ public final class StatementInvalidator implements StatementListener {
         SharedSessionContractImplementor session = write.session();
         Mutation mutation = write.mutation();
         String table = SqlNames.normalize(sqlName);
+        if (mutation.type() == MutationType.INSERT) {
+            context.database().awaitSchema(); // it tells that most inserts clear nothing
+        }
         KnownCascades known = cascadesFor(table, session, null);
+        lockViews(write, sqlName, table, known);
         recordChange(session, table);
         if (mutation.type() == MutationType.UPDATE
                 || context.mapping().joinColumns(write.writer().name()) != null) {
             write.locks().rows().recordUpdate(table);
         }
         List<Dependency> unreported = new ArrayList<>();
-        for (Dependency each : context.mapping().graph().dependenciesOn(table)) {
+        for (Dependency each : context.database().graph().dependenciesOn(table)) {
             if (mutation.type() == MutationType.INSERT
                     && each.use() == Dependency.Use.PRIMARY_ROW
                     && write.writer().kind() == Role.Kind.ENTITY) {
@@ -237,6 +262,24 @@ public final class StatementInvalidator implements StatementListener {
             } else if (rows.type() != MutationType.INSERT) {
                 clearReaders(session, anyChange(), ClearCause.CASCADE);
             }
+        }
+    }
+
+    /** Covers the views that are not known yet, and a write through a view. Known views are among the table's dependencies. */
+    private void lockViews(WriteContext write, String sqlName, String table, @Nullable KnownCascades known) {
+        DatabaseProbe database = context.database();
+        PossibleViews unknown = database.possibleViews();
+        clear(
+                write.session(),
+                known == null ? unknown.readersOfAny(table) : unknown.readersOfMissing(table),
+                ClearCause.SUBQUERY);
+        ViewGraph views = database.views();
+        if (!views.tablesBehind(sqlName).isEmpty()) {
+            MutationType type = context.mapping().joinColumns(write.writer().name()) == null
+                    ? write.mutation().type()
+                    : MutationType.UPDATE;
+            CascadeGraph graph = known == null ? views.graph().cascades(List.of()) : known.graph;
+            clear(write.session(), views.readersBehind(sqlName, type, graph), ClearCause.SUBQUERY);
         }
     }
 
@@ -287,14 +330,25 @@ public final class StatementInvalidator implements StatementListener {
             SharedSessionContractImplementor session, Iterable<TableChange> changes, ClearCause cause) {
         for (TableChange change : changes) {
             recordChange(session, change.table());
-            context.mapping().graph().dependenciesOn(change.table()).stream()
+            context.database().graph().dependenciesOn(change.table()).stream()
                     .filter(each -> each.isAffectedBy(change))
                     .forEach(each -> TransactionSync.of(session).locks().lockAll(context.handleOf(each.role()), cause));
         }
     }
 
+    private void clear(SharedSessionContractImplementor session, Readers readers, ClearCause cause) {
+        if (!readers.spaces().isEmpty()) {
+            lockSpaces(session, readers.spaces());
+        }
+        if (!readers.roles().isEmpty()) {
+            SessionLocks locks = TransactionSync.of(session).locks();
+            locks.recordWrite();
+            readers.roles().forEach(role -> locks.lockAll(context.handleOf(role), cause));
+        }
+    }
+
     private void recordChange(SharedSessionContractImplementor session, String table) {
-        DependencyGraph graph = context.mapping().graph();
+        DependencyGraph graph = context.database().graph();
         lockSpaces(session, graph.querySpacesOf(table));
         if (!graph.dependenciesOn(table).isEmpty()) {
             TransactionSync.of(session).locks().recordWrite();

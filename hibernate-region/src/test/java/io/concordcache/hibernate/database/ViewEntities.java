@@ -6,6 +6,8 @@ import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.JoinTable;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.Table;
 import java.util.Set;
@@ -96,6 +98,14 @@ final class ViewEntities {
         @JoinColumn(name = "shelf", insertable = false, updatable = false)
         @Cache(usage = READ_WRITE)
         Set<Bargain> bargains;
+
+        @ManyToMany
+        @JoinTable(
+                name = "pick",
+                joinColumns = @JoinColumn(name = "shelf"),
+                inverseJoinColumns = @JoinColumn(name = "book"))
+        @Cache(usage = READ_WRITE)
+        Set<Bargain> picks;
     }
 
     /** Is neither cached nor declared immutable. */
