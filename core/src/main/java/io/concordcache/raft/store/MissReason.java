@@ -57,7 +57,8 @@ public enum MissReason {
             "The mapping or query cannot be cached, or the database was not identified. If that continues, follow the warning in the log."),
     BYPASSED_VISIBILITY(
             "Sessions may see different rows, as with row-level security. If that continues, follow the warning in the log."),
-    BYPASSED_KEY("The identifier has no reliable cache key. Use a Serializable one, spelled as in the database."),
+    BYPASSED_KEY(
+            "The identifier or query parameter has no reliable cache key. Use one that Java serialization writes whole, spelled as in the database."),
     BYPASSED_SESSION(
             "Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for the reads that need none of these."),
     BYPASSED_FILTER("An enabled filter applies to these loads. Enable it only where it is needed."),
