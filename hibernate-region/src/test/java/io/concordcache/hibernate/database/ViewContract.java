@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.database.ViewEntities.Appraisal;
 import io.concordcache.hibernate.database.ViewEntities.Bargain;
 import io.concordcache.hibernate.database.ViewEntities.Book;
@@ -114,7 +115,7 @@ abstract class ViewContract extends LibraryFixture {
             case ENTITY -> write(session -> session.find(Book.class, 1L).price = 5);
             case STATELESS ->
                 writer.inStatelessTransaction(session -> {
-                    Book book = session.get(Book.class, 1L);
+                    Book book = Stateless.get(session, Book.class, 1L);
                     book.price = 5;
                     session.update(book);
                 });
