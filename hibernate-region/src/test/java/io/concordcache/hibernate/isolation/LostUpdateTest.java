@@ -8,6 +8,7 @@ import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Jta;
 import io.concordcache.hibernate.NonWrappingService;
 import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RoleUse;
@@ -149,7 +150,7 @@ class LostUpdateTest extends WalletFixture {
         assertRefused(
                 "stateless",
                 () -> node.inStatelessTransaction(session -> {
-                    Wallet wallet = session.get(Wallet.class, 1L);
+                    Wallet wallet = Stateless.get(session, Wallet.class, 1L);
                     deposit();
                     wallet.balance += 1;
                     session.update(wallet);

@@ -116,7 +116,9 @@ class SampledReplicaTest extends WalletFixture {
         for (Read each : Read.values()) {
             reads.put(each.name(), session -> each.in(session).balance);
         }
-        reads.values().forEach(read -> warmWithSamples(read::apply));
+        reads.values()
+                .forEach(read -> warmWithSamples(
+                        session -> assertThat(read.apply(session)).isNotNull()));
 
         Map<String, Integer> balances = new HashMap<>();
         reads.forEach((name, read) -> balances.put(name, onReplica(read)));

@@ -112,12 +112,16 @@ class LostFieldsTest {
         return session.createSelectionQuery(hql, Object.class).setCacheable(true);
     }
 
-    /** Reads repeatedly on each node. A flush would write each JSON value again, because these have no {@code equals}. */
+    /** Uses no transaction, because a flush would write each JSON value that has no {@code equals} again. */
+    private static Object read(SessionFactory factory, Function<Session, Object> read) {
+        return factory.fromSession(read::apply);
+    }
+
+    /** Reads repeatedly on each node. */
     private void assertAsUncached(boolean hasHits, Function<Session, Object> read) {
-        Object expected = uncached.fromSession(read::apply);
+        Object expected = read(uncached, read);
         for (SessionFactory node : nodes) {
-            Runnable check =
-                    () -> assertThat((Object) node.fromSession(read::apply)).isEqualTo(expected);
+            Runnable check = () -> assertThat(read(node, read)).isEqualTo(expected);
             check.run();
             check.run();
             long selects = Databases.selects(node, check);
@@ -185,7 +189,7 @@ class LostFieldsTest {
         });
 
         assertAsUncached(false, read);
-        assertThat((Object) nodes.get(1).fromSession(read::apply)).isEqualTo("A-1");
+        assertThat(read(nodes.get(1), read)).isEqualTo("A-1");
     }
 
     @Test
