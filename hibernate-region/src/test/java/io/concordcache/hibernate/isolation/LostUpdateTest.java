@@ -115,7 +115,7 @@ class LostUpdateTest extends WalletFixture {
             assertRefusedAfter(session -> {}, read);
         }
 
-        warm(session -> session.find(Till.class, 1L).drawers.size());
+        warm(session -> assertThat(session.find(Till.class, 1L).drawers).isNotEmpty());
         assertRefused(
                 "values",
                 () -> node.inTransaction(session -> {
