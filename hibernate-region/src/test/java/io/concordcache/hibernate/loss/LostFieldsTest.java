@@ -192,6 +192,51 @@ class LostFieldsTest {
         assertThat(read(nodes.get(1), read)).isEqualTo("A-1");
     }
 
+    private void assertReadsAsUncached(boolean hasHits, long id, String expected) {
+        Function<Session, Object> find =
+                session -> session.find(InUserType.class, id).get().text();
+        assertThat(read(uncached, find)).isEqualTo(expected);
+        assertAsUncached(hasHits, find);
+        assertAsUncached(
+                hasHits,
+                session -> ((Payload) query(session, "select parcel from InUserType where id = " + id)
+                                .getSingleResult())
+                        .text());
+    }
+
+    @Test
+    void aFieldThatIsOnlyReadFromTheColumnIsData() {
+        long id = insert(nodes.get(0), new InUserType(), new Payload.OnlyRead());
+        nodes.get(0)
+                .inTransaction(session -> session.createNativeMutationQuery(
+                                "update InUserType set parcel = replace(parcel, '}', ',\"sku\":\"A-1\"}') where id = "
+                                        + id)
+                        .executeUpdate());
+
+        assertReadsAsUncached(false, id, "A-1");
+    }
+
+    @Test
+    void aJsonTreeKeepsItsDigits() {
+        for (String sum : List.of("1.5", "12345678901234567.89")) {
+            long id = insert(nodes.get(0), new InUserType(), new Payload.Decimal().with(sum));
+
+            assertReadsAsUncached(sum.equals("1.5"), id, "{\"sums\":[" + sum + "]}");
+        }
+    }
+
+    @Test
+    void aColumnThatVariesCostsNoHits() {
+        assertReadsAsUncached(true, insert(nodes.get(0), new InUserType(), new Payload.Stamped().with("A")), "A");
+
+        long id = insert(nodes.get(0), new InJson(), new Payload.Complete().with("A"));
+        for (int i = 0; i < 5; i++) {
+            nodes.get(0).getCache().evictEntityData(InJson.class, id);
+            read(nodes.get(0), session -> session.find(InJson.class, id));
+            assertThat(nodes.get(0).getCache().containsEntity(InJson.class, id)).isTrue();
+        }
+    }
+
     @Test
     void aSerializedColumnKeepsItsHits() {
         long id = insert(nodes.get(0), new InBytes(), Kind.TRANSIENT.of("A-1"));

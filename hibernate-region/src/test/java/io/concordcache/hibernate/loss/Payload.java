@@ -1,8 +1,11 @@
 package io.concordcache.hibernate.loss;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.Externalizable;
 import java.io.IOException;
@@ -11,16 +14,18 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutput;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** An application's value, which is stored as JSON. Java serialization loses a field of some implementations. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
 public interface Payload extends Serializable {
-    ObjectMapper JSON = new ObjectMapper();
+    ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     Payload with(String sku);
 
@@ -126,6 +131,85 @@ public interface Payload extends Serializable {
         @Override
         public String text() {
             return label;
+        }
+    }
+
+    /** Hibernate reads the field from the column, but never writes it. */
+    class OnlyRead implements Payload {
+        private transient String sku;
+
+        public String getSku() {
+            return sku;
+        }
+
+        @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+        public void setSku(String sku) {
+            this.sku = sku;
+        }
+
+        @Override
+        public Payload with(String value) {
+            sku = value;
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return sku;
+        }
+    }
+
+    /** Java serialization reads a tree's decimals as doubles. */
+    class Decimal implements Payload {
+        public JsonNode tree;
+
+        @Override
+        public Payload with(String value) {
+            tree = JSON.createObjectNode().set("sums", JSON.createArrayNode().add(new BigDecimal(value)));
+            return this;
+        }
+
+        @Override
+        public String text() {
+            return tree.toString();
+        }
+    }
+
+    /** Its column differs each time. */
+    class Stamped extends Plain {
+        private static final AtomicLong WRITES = new AtomicLong();
+
+        private final transient Object lock = new Object();
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public long getStamp() {
+            return WRITES.incrementAndGet();
+        }
+    }
+
+    /** Writes itself completely. Its parts have no {@code equals}, so each copy has another order. */
+    class Complete extends Plain implements Externalizable {
+        public Set<Plain> parts = new HashSet<>();
+
+        public Complete() {}
+
+        @Override
+        public Payload with(String value) {
+            IntStream.range(0, 5).forEach(i -> parts.add((Plain) new Plain().with("p" + i)));
+            return super.with(value);
+        }
+
+        @Override
+        public void writeExternal(ObjectOutput out) throws IOException {
+            out.writeObject(sku);
+            out.writeObject(parts);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public void readExternal(ObjectInput in) throws IOException, ClassNotFoundException {
+            sku = (String) in.readObject();
+            parts = (Set<Plain>) in.readObject();
         }
     }
 

@@ -19,6 +19,15 @@ final class JsonTrees {
         return CONTAINERS.contains(type.getName());
     }
 
+    static boolean isNode(Class<?> type) {
+        return type.getPackageName().endsWith(".jackson.databind.node");
+    }
+
+    /** Java deserialization parses such a node as a double. */
+    static boolean isDecimal(Class<?> type) {
+        return isNode(type) && type.getSimpleName().equals("DecimalNode");
+    }
+
     static UnaryOperator<Object> cloner(Class<?> container) {
         try {
             Method deepCopy = container.getMethod("deepCopy");

@@ -4,15 +4,22 @@ import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.SerialAccess;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +27,27 @@ import org.jspecify.annotations.Nullable;
  * its database columns; otherwise it is a helper, such as a lock or a cached hash code. Each instance handles one value.
  */
 public final class LostFieldFinder {
+    /** The lower-case names of the properties that a field or an accessor declares as {@code WRITE_ONLY}. */
+    private static final ClassValue<Set<String>> ONLY_READ = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            return Stream.concat(
+                            Stream.of(type.getDeclaredFields())
+                                    .filter(this::isWriteOnly)
+                                    .map(Field::getName),
+                            Stream.of(type.getDeclaredMethods())
+                                    .filter(this::isWriteOnly)
+                                    .map(method -> method.getName().replaceFirst("^(?:set|get|is)", "")))
+                    .map(name -> name.toLowerCase(Locale.ROOT))
+                    .collect(Collectors.toSet());
+        }
+
+        private boolean isWriteOnly(AnnotatedElement member) {
+            return Stream.of(member.getAnnotations())
+                    .anyMatch(each -> each.toString().contains("WRITE_ONLY"));
+        }
+    };
+
     private final Object original;
     private final Function<Object, @Nullable Object> storedForm;
     private final Map<Field, List<Object>> owners;
@@ -40,7 +68,7 @@ public final class LostFieldFinder {
     public @Nullable String findIn(@Nullable Object copy) {
         Map<Field, List<Object>> copies = copy == null ? Map.of() : OmittedFields.ownersIn(copy);
         for (Field field : owners.keySet()) {
-            if (copy == null || lacksInheritedData(field, copies.getOrDefault(field, List.of()))) {
+            if (copy == null || lacksUnwrittenData(field, copies.getOrDefault(field, List.of()))) {
                 return describe(field);
             }
         }
@@ -49,11 +77,13 @@ public final class LostFieldFinder {
         if (copy == null || (expected != null && expected.equals(actual))) {
             return null;
         }
+        boolean isBroken = expected != null && actual == null;
         // The forms may differ only in the order of a set. So each field is put back, to see whether that has an
         // effect.
         for (Field field : owners.keySet()) {
             List<Object> others = copies.getOrDefault(field, List.of());
             if (!haveSameValues(field, others)
+                    && (isBroken || !holdsLocks(field))
                     && (actual == null || !restore(field, others) || !actual.equals(storedForm.apply(copy)))) {
                 return describe(field);
             }
@@ -61,13 +91,17 @@ public final class LostFieldFinder {
         return null;
     }
 
-    /** The application has not declared such a field transient, so it counts even if it is only derived from the stored form. */
-    private boolean lacksInheritedData(Field field, List<Object> copies) {
-        return OmittedFields.isInherited(field)
-                && !OmittedFields.isTransient(field)
+    /** Tests the fields that count even if they do not affect the stored form: an inherited one that is not transient, and one that is only read from it. */
+    private boolean lacksUnwrittenData(Field field, List<Object> copies) {
+        return (OmittedFields.isTransient(field) ? isOnlyRead(field) : OmittedFields.isInherited(field))
                 && field.trySetAccessible()
                 && !count(values(field, ownersOf(field)), LostFieldFinder::outline)
                         .equals(count(values(field, copies), LostFieldFinder::outline));
+    }
+
+    /** Returns whether Jackson is told to set the field, but not to write it. */
+    private static boolean isOnlyRead(Field field) {
+        return ONLY_READ.get(field.getDeclaringClass()).contains(field.getName().toLowerCase(Locale.ROOT));
     }
 
     /** Returns the part of a value that can be compared without knowing its class. Two new locks are alike. */
@@ -87,7 +121,24 @@ public final class LostFieldFinder {
         List<@Nullable Object> wanted = values(field, ownersOf(field));
         List<@Nullable Object> found = values(field, copies);
         return IntStream.range(0, wanted.size()).allMatch(i -> areSame(wanted.get(i), found.get(i)))
-                || count(wanted, value -> value).equals(count(found, value -> value));
+                || count(wanted, value -> value).equals(count(found, value -> value))
+                || (!OmittedFields.isInherited(field) && areFilledAlike(wanted, found));
+    }
+
+    private boolean holdsLocks(Field field) {
+        return field.trySetAccessible()
+                && values(field, ownersOf(field)).stream().allMatch(LostFieldFinder::isLock);
+    }
+
+    private static boolean isLock(@Nullable Object value) {
+        return value != null
+                && (value.getClass() == Object.class || value instanceof Lock || value instanceof ReadWriteLock);
+    }
+
+    /** Only a hook can have filled such sets, and another order would look like a loss. Their elements are examined on their own. */
+    private static boolean areFilledAlike(List<@Nullable Object> wanted, List<@Nullable Object> found) {
+        return wanted.stream().allMatch(value -> value instanceof Set)
+                && count(wanted, LostFieldFinder::outline).equals(count(found, LostFieldFinder::outline));
     }
 
     private static boolean areSame(@Nullable Object value, @Nullable Object copy) {
@@ -132,6 +183,9 @@ public final class LostFieldFinder {
     private String describe(Field field) {
         String loss = "Java serialization loses the field " + field.getName() + " of "
                 + ownersOf(field).get(0).getClass().getName();
+        if (JsonTrees.isDecimal(field.getDeclaringClass())) {
+            return "Java serialization rounds the decimals in a JsonNode. Map them as BigDecimal fields, or in a Map";
+        }
         String declarer = field.getDeclaringClass().getName();
         if (OmittedFields.isInherited(field)) {
             return loss + ". Make its superclass " + declarer + " implement java.io.Serializable";

@@ -44,8 +44,9 @@ public final class OmittedFields {
      */
     private record Layout(List<Field> omitted, List<Field> followed, boolean isIterated) {
         static Layout of(Class<?> type) {
-            if (type.getPackageName().endsWith(".jackson.databind.node")) {
-                return new Layout(List.of(), List.of(), false); // serialized as its JSON text
+            if (JsonTrees.isNode(type)) { // serialized as its JSON text
+                return new Layout(
+                        JsonTrees.isDecimal(type) ? ObjectShape.declaredFields(type) : List.of(), List.of(), true);
             }
             FieldLayout fields = FieldLayout.of(type);
             if (LibraryClassAllowList.contains(type)) {

@@ -31,7 +31,7 @@ class LostFieldFinderTest {
 
     static class Line implements Serializable {
         final int number;
-        transient Object helper = new Object();
+        transient Object helper = "memo";
         transient String sku;
 
         Line(int number, String sku) {
@@ -97,11 +97,20 @@ class LostFieldFinderTest {
     }
 
     @Test
-    void withoutAStoredFormEachDifferenceIsALoss() {
+    void aLockIsALossIfTheCopyCannotBeStoredWithoutIt() {
+        Line line = new Line(0, null);
+        line.helper = new Object();
+
+        assertThat(find(line, value -> ((Line) value).helper == null ? null : "text"))
+                .contains("field helper");
+    }
+
+    @Test
+    void withoutAStoredFormEachDifferenceExceptALockIsALoss() {
         Line line = new Line(0, null);
         assertThat(find(line, value -> null)).contains("field helper");
 
-        line.helper = null;
+        line.helper = new Object();
         assertThat(find(line, value -> null)).isNull();
     }
 }
