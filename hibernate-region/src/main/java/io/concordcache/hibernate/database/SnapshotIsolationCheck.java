@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.MariaDBDialect;
@@ -19,6 +20,8 @@ import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.OneToOneType;
+import org.hibernate.type.Type;
 import org.slf4j.Logger;
 
 /**
@@ -52,8 +55,8 @@ public final class SnapshotIsolationCheck {
         boolean isCached = entity.canReadFromCache();
         if (entity.isMutable()
                 && !(isCached && entity.getCacheAccessStrategy().getAccessType() == AccessType.READ_ONLY)
-                && !entity.isVersioned()
-                && !entity.optimisticLockStyle().isAllOrDirty()) {
+                && (!(entity.isVersioned() || entity.optimisticLockStyle().isAllOrDirty())
+                        || excludesAColumn(entity))) {
             Collections.addAll(spaces, (Object[]) entity.getQuerySpaces());
             if (isCached) {
                 cached.add(entity.getRootEntityName());
@@ -61,10 +64,25 @@ public final class SnapshotIsolationCheck {
         }
     }
 
+    /** An update of an attribute with {@code @OptimisticLock(excluded = true)} leaves the version as it is. */
+    private static boolean excludesAColumn(EntityPersister entity) {
+        Type[] types = entity.getPropertyTypes();
+        return IntStream.range(0, types.length)
+                .anyMatch(i -> entity.getPropertyUpdateability()[i]
+                        && !entity.getPropertyVersionability()[i]
+                        && !types[i].isCollectionType()
+                        && !(types[i] instanceof OneToOneType)
+                        && !entity.getPropertyNames()[i].endsWith("Backref"));
+    }
+
     private void add(CollectionPersister collection) {
         if (collection.isMutable()
                 && !collection.isInverse()
-                && !collection.getOwnerEntityPersister().isVersioned()) {
+                && !(collection.getOwnerEntityPersister().isVersioned()
+                        && collection
+                                .getAttributeMapping()
+                                .getAttributeMetadata()
+                                .isIncludedInOptimisticLocking())) {
             Collections.addAll(spaces, (Object[]) collection.getCollectionSpaces());
             if (collection.hasCache()) {
                 cached.add(collection.getOwnerEntityPersister().getRootEntityName());

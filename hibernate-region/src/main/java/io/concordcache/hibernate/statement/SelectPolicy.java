@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether Concord may run a select on the application's connection (ADR 48). */
 final class SelectPolicy {
     private static final Pattern LOCKING = Pattern.compile("(?i)\\b(?:update|share|insert|replace|delete|call)\\b");
+    private static final Pattern PLAIN_COLUMNS =
+            Pattern.compile("(?is)\\s*(?:/\\*.*?\\*/\\s*)?select\\b[^(]*?\\bfrom\\b(?!.*\\b(?:select|having)\\b)");
 
     private SelectPolicy() {}
 
@@ -35,7 +37,7 @@ final class SelectPolicy {
                 && requestsNoLock(statement);
     }
 
-    /** As {@link #isPlainRead}, but also accepts a value from a table. Under an impossible condition, an aggregate is null or zero. */
+    /** As {@link #isPlainRead}, but also accepts a row of plain columns. An aggregate or a subquery gives a row even under an impossible condition. */
     static boolean fixesSnapshot(JdbcOperationQuery statement, ExecutionContext execution, @Nullable Object result) {
         Set<String> tables = statement.getAffectedTableNames();
         return isPlainRead(statement, execution, result)
@@ -43,14 +45,8 @@ final class SelectPolicy {
                         && !tables.isEmpty()
                         && result instanceof List<?> rows
                         && !rows.isEmpty()
-                        && hasValue(rows.get(0))
+                        && PLAIN_COLUMNS.matcher(statement.getSqlString()).lookingAt()
                         && requestsNoLock(statement));
-    }
-
-    private static boolean hasValue(@Nullable Object row) {
-        return row instanceof Object[] columns
-                ? Stream.of(columns).anyMatch(SelectPolicy::hasValue)
-                : row != null && !(row instanceof Number number && number.doubleValue() == 0);
     }
 
     private static boolean hasEntity(@Nullable Object row, SharedSessionContractImplementor session) {

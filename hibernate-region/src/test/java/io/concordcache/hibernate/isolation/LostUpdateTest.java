@@ -160,10 +160,31 @@ class LostUpdateTest extends WalletFixture {
     @Test
     void aQueryThatReadsNoTableFixesNoSnapshot() {
         openWith("ON", Map.of());
-        for (String hql : List.of("select 1", "select count(*) from Ledger where 1 = 0", "from Ledger where 1 = 0")) {
+        for (String hql : List.of(
+                "select 1",
+                "select count(*) from Ledger where 1 = 0",
+                "select count(*) > 0 from Ledger where 1 = 0",
+                "select coalesce(max(balance), 0) + 1 from Ledger where 1 = 0",
+                "select d.n + 1 from (select count(*) as n from Ledger where 1 = 0) d",
+                "from Ledger where 1 = 0")) {
             assertRefusedAfter(
                     session -> session.createSelectionQuery(hql, Object.class).list(), Read.FIND);
         }
+    }
+
+    @Test
+    void aVersionDoesNotProtectWhatIsExcludedFromIt() {
+        openWith("ON", Map.of());
+        node.inTransaction(session -> session.persist(new Counter()));
+        warm(session -> session.find(Counter.class, 0L));
+
+        assertRefused(
+                "excluded",
+                () -> node.inTransaction(session -> {
+                    Counter counter = session.find(Counter.class, 0L);
+                    other.inTransaction(second -> second.find(Counter.class, 0L).visits += 10);
+                    counter.visits += 1;
+                }));
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
+import org.hibernate.annotations.OptimisticLock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,6 +98,18 @@ abstract class WalletFixture {
         @Column(name = "balance")
         @Cache(usage = READ_WRITE)
         List<Integer> drawers;
+    }
+
+    @Entity(name = "Counter")
+    static class Counter {
+        @Id
+        long id;
+
+        @Version
+        int version;
+
+        @OptimisticLock(excluded = true)
+        int visits;
     }
 
     @Entity(name = "Ledger")
@@ -165,8 +178,8 @@ abstract class WalletFixture {
         Map<String, Object> settings = new HashMap<>(
                 Map.of("hibernate.connection.url", url, "jakarta.persistence.sharedCache.mode", "DISABLE_SELECTIVE"));
         settings.putAll(extra);
-        List<SessionFactory> nodes =
-                deployment.open(settings, Wallet.class, Holder.class, Bank.class, Till.class, Ledger.class);
+        List<SessionFactory> nodes = deployment.open(
+                settings, Wallet.class, Holder.class, Bank.class, Till.class, Counter.class, Ledger.class);
         node = nodes.get(0);
         other = nodes.get(1);
         DatabaseServer.execute(
