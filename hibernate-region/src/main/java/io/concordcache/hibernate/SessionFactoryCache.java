@@ -44,6 +44,7 @@ import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
 import io.concordcache.hibernate.transaction.FlushedKeys;
 import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.HitVerifier;
@@ -348,7 +349,12 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     private static void onConnectionUse(SharedSessionContractImplementor owner, Connection jdbc, ConnectionUser user) {
-        TransactionSync.of(owner).connection().onUse(jdbc, user);
+        TransactionSync transaction = TransactionSync.of(owner);
+        transaction.connection().onUse(jdbc, user);
+        SessionReads.Query query = transaction.reads().query();
+        if (query != null) {
+            query.onConnectionUse();
+        }
         if (user == ConnectionUser.APPLICATION || user == ConnectionUser.SPRING_JDBC) {
             FreshnessGate.onExposure(owner);
         }

@@ -30,6 +30,9 @@ interface Catalog {
     final class ViewSources {
         final Set<TableName> tables = new HashSet<>();
 
+        /** Those that a definition names, and that are not views. */
+        final Set<TableName> baseTables = new HashSet<>();
+
         /** Whether the catalog names all of them. */
         boolean isComplete = true;
     }

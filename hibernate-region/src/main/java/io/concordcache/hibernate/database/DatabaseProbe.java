@@ -6,6 +6,7 @@ import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.Readers;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.raft.jdbc.ReplicaDetector;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +80,7 @@ public final class DatabaseProbe {
     private volatile @Nullable DatabaseSchema schema;
     private volatile RoleTraits roles;
     private volatile ViewGraph views;
+    private volatile @Nullable Consumer<Readers> lateViewListener;
     private volatile @Nullable Thread unawaitedProbe;
     private volatile Connections.Work<Catalog> catalogs = JdbcCatalog::new;
 
@@ -105,8 +108,7 @@ public final class DatabaseProbe {
                         && !CacheMapping.hasTenants(factory));
         views = new ViewGraph(mapping, Map.of());
         roles = new RoleTraits(emptySchema(), mapping, views, factory);
-        possibleViews =
-                new PossibleViews(mapping, factory.getJdbcServices().getDialect(), emptySchema(), sought::contains);
+        possibleViews = new PossibleViews(mapping, factory.getJdbcServices().getDialect(), emptySchema());
     }
 
     /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
@@ -220,6 +222,7 @@ public final class DatabaseProbe {
             publish(known.forgetting(emptySchema().unknownTables()));
             sought.clear();
             soughtInPool.clear();
+            possibleViews.forgetInvisible();
             nextAttemptNanos = System.nanoTime();
         }
     }
@@ -245,11 +248,45 @@ public final class DatabaseProbe {
     public void lookForUnmappedSources(
             String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
         for (String source : possibleViews.unmappedIn(sql)) {
-            if (sought.contains(source)) {
-                dismiss(source); // a query has read it since, so the catalog does not show it
-            } else {
-                var unused = lookForTables(source, session, mayUseSession);
+            var unused = lookForTables(source, session, mayUseSession);
+        }
+    }
+
+    /**
+     * Follows a select that has succeeded on the database, which proves that its names exist. One that the catalog does not show even now is invisible,
+     * and no longer counts as a missing view.
+     */
+    public void afterSelect(
+            String sql,
+            @Nullable Set<String> spaces,
+            SharedSessionContractImplementor session,
+            BooleanSupplier mayUseSession) {
+        for (String name : possibleViews.missingIn(sql, spaces)) {
+            DatabaseSchema known = schema;
+            if (known == null || !known.unknownTables().contains(name) || !mayUseSession.getAsBoolean()) {
+                continue;
             }
+            try {
+                Connection connection = ConnectionObserver.connectionOf(session);
+                DatabaseSchema found = read(connection, known, Set.of(name));
+                if (!found.unknownTables().contains(name)) {
+                    update(known, read(connection, found, found.unknownTables()));
+                    continue;
+                }
+                if (!mapping.table(name).isPhysical()) {
+                    dismiss(name);
+                }
+            } catch (SQLException | RuntimeException e) {
+                LOG.debug("Cannot read the metadata of the table {}", name, e);
+            }
+            possibleViews.markInvisible(name);
+        }
+    }
+
+    /** Sets what receives the readers of the views that are found from now on. Only the first call counts. */
+    public void setLateViewListener(Consumer<Readers> listener) {
+        if (lateViewListener == null) {
+            lateViewListener = listener;
         }
     }
 
@@ -346,11 +383,23 @@ public final class DatabaseProbe {
         return result.completeOnTimeout(false, POOL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    private void update(DatabaseSchema before, DatabaseSchema after) {
+        Consumer<Readers> listener = replace(before, after) ? lateViewListener : null;
+        if (listener != null) {
+            listener.accept(mapping.viewCandidates()
+                    .readersOf(after.views().keySet().stream()
+                            .filter(view -> !before.views().containsKey(view))
+                            .map(SqlNames::normalize)));
+        }
+    }
+
     @SuppressWarnings("ReferenceEquality") // a compare-and-set
-    private synchronized void update(DatabaseSchema before, DatabaseSchema after) {
-        if (schema == before && !after.equals(before)) {
+    private synchronized boolean replace(DatabaseSchema before, DatabaseSchema after) {
+        boolean replaces = schema == before && !after.equals(before);
+        if (replaces) {
             publish(after);
         }
+        return replaces;
     }
 
     private synchronized void publish(DatabaseSchema found) {

@@ -29,6 +29,9 @@ final class InformationSchemaViews {
     /** Only the names of the application's functions are quoted. */
     private static final Pattern CALL = Pattern.compile("`\\(|\"\\.\"[^\"]+\"\\(");
 
+    /** A part of a qualified name, which may contain dots if it is quoted. */
+    private static final Pattern PART = Pattern.compile("`[^`]+`|\"[^\"]+\"|[^.]+");
+
     /**
      * What the application may see of a schema.
      *
@@ -65,13 +68,18 @@ final class InformationSchemaViews {
                 .replaceAll("$1");
         found.isComplete &= !sql.isBlank() && !CALL.matcher(sql).find();
         for (String source : SqlNames.relations(sql)) {
-            String[] parts = source.replaceAll("[`\"]", "").split("\\.", -1);
+            String[] parts = PART.matcher(source)
+                    .results()
+                    .map(part -> part.group().replaceAll("[`\"]", ""))
+                    .toArray(String[]::new);
             String home = parts.length > 1 ? parts[parts.length - 2] : schema;
             String name = parts[parts.length - 1];
             if (found.tables.add(names.apply(home, name))) {
                 found.isComplete &= schema(home).tables.contains(name); // or it may be a view
                 if (schema(home).definitions.containsKey(name)) {
                     collect(home, name, found);
+                } else {
+                    found.baseTables.add(names.apply(home, name));
                 }
             }
         }

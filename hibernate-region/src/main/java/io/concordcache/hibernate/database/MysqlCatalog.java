@@ -230,7 +230,7 @@ final class MysqlCatalog implements Catalog {
         Set<String> databases = new HashSet<>(namespaces);
         databasesOfTables.values().forEach(databases::addAll);
         Stream.ofNullable(current).forEach(databases::add);
-        TriggerSources found = new TriggerSources();
+        TriggerSources found = TriggerSources.ofMysql();
         for (String database : databases) {
             Connections.forEachRow(
                     connection,

@@ -4,21 +4,26 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Readers;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewCandidates;
+import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.H2Dialect;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The names that this node has not found in the database, each of which may be a view of any table. Another node may know it already, and cache what it
  * reads. Thread-safe.
  */
 public final class PossibleViews {
+    private static final Logger LOG = Log.of(PossibleViews.class);
+
     /**
      * @param readOnly those that are likely to be views, because nothing updates them
      * @param unmapped those that only SQL fragments name
@@ -28,13 +33,15 @@ public final class PossibleViews {
     private final CacheMapping mapping;
     private final ViewCandidates candidates;
     private final boolean followsViews;
-    private final Predicate<String> isInvisible;
+
+    /** The names that a select has read although the catalog does not show them. */
+    private final Set<String> invisible = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private volatile Unknown unknown;
 
-    /** @param isInvisible whether a session has used a name although the catalog does not show it */
-    PossibleViews(CacheMapping mapping, Dialect dialect, DatabaseSchema schema, Predicate<String> isInvisible) {
+    PossibleViews(CacheMapping mapping, Dialect dialect, DatabaseSchema schema) {
         this.mapping = mapping;
-        this.isInvisible = isInvisible;
         candidates = mapping.viewCandidates();
         followsViews =
                 dialect instanceof PostgreSQLDialect || dialect instanceof MySQLDialect || dialect instanceof H2Dialect;
@@ -65,6 +72,30 @@ public final class PossibleViews {
                 .toList();
     }
 
+    /** Returns the unknown names that a query selects from, except those known to be invisible. */
+    List<String> missingIn(String sql, @Nullable Set<String> spaces) {
+        Set<String> all = unknown.all;
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        Stream<String> mapped = followsViews && spaces != null ? spaces.stream() : Stream.empty();
+        return Stream.concat(mapped.map(SqlNames::normalize).filter(all::contains), unmappedIn(sql).stream())
+                .distinct()
+                .filter(name -> !invisible.contains(name))
+                .filter(name -> SqlNames.relations(sql).stream()
+                        .map(SqlNames::normalize)
+                        .anyMatch(name::equals))
+                .toList();
+    }
+
+    void markInvisible(String name) {
+        invisible.add(name);
+    }
+
+    void forgetInvisible() {
+        invisible.clear();
+    }
+
     /** Returns what a write must invalidate if the catalog could not be asked for it. */
     public Readers readersOfAny(String written) {
         return readersOf(unknown.all.stream().filter(name -> !name.equals(written)));
@@ -73,12 +104,21 @@ public final class PossibleViews {
     /** Returns what a write must invalidate because a view may have been created since the catalog was asked. While there is none, that costs no hits. */
     public Readers readersOfMissing(String written) {
         Unknown names = unknown;
-        return names.readOnly.isEmpty() || names.all.contains(written)
-                ? Readers.NONE
-                : readersOf(names.readOnly.stream());
+        if (names.readOnly.isEmpty() || names.all.contains(written)) {
+            return Readers.NONE;
+        }
+        for (String name : names.readOnly) {
+            if (!reported.contains(name) && !readersOf(Stream.of(name)).isEmpty() && reported.add(name)) {
+                LOG.warn(
+                        "Each write clears what is cached from {}, because the second-level cache has not found that name in the database, and it may be a view of any table."
+                                + " Create the table or view, remove it from the mapping, or name its tables in @Synchronize. See docs/databases.md",
+                        name);
+            }
+        }
+        return readersOf(names.readOnly.stream());
     }
 
     private Readers readersOf(Stream<String> names) {
-        return followsViews ? candidates.readersOf(names.filter(isInvisible.negate())) : Readers.NONE;
+        return followsViews ? candidates.readersOf(names.filter(name -> !invisible.contains(name))) : Readers.NONE;
     }
 }

@@ -28,7 +28,7 @@ final class PostgresqlTriggers {
     private PostgresqlTriggers() {}
 
     static Set<Trigger> read(Connection connection, Set<String> schemas) throws SQLException {
-        TriggerSources found = new TriggerSources();
+        TriggerSources found = TriggerSources.ofPostgresql();
         Connections.forEachRow(
                 connection,
                 TRIGGERS,

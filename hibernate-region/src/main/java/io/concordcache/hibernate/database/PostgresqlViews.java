@@ -36,7 +36,8 @@ final class PostgresqlViews {
                      and d.refclassid = 'pg_catalog.pg_proc'::regclass
                 join pg_catalog.pg_proc p on p.oid = d.refobjid and p.provolatile <> 'i'
                 where r.ev_class = c.oid and r.ev_type = '1'
-                  and not exists (select from pg_catalog.pg_depend e where e.classid = d.refclassid and e.objid = p.oid and e.deptype = 'e'))
+                  and not exists (select from pg_catalog.pg_depend e where e.classid = d.refclassid and e.objid = p.oid and e.deptype = 'e')),
+                c.relkind <> 'v' and (s.root, s.id) in (table source)
             from (table below union table above) s
             join pg_catalog.pg_class c on c.oid = s.id and c.relkind in ('r', 'p', 'v', 'm', 'f')
             join pg_catalog.pg_namespace n on n.oid = c.relnamespace
@@ -62,8 +63,12 @@ final class PostgresqlViews {
                         for (ViewSources view : Objects.requireNonNull(byOid.get(row.getLong(1)))) {
                             view.isComplete &= !row.getBoolean(5);
                             if (!row.getBoolean(2)) {
-                                view.tables.add(
-                                        new TableName(null, row.getString(3), mappedName.apply(row.getString(4))));
+                                TableName table =
+                                        new TableName(null, row.getString(3), mappedName.apply(row.getString(4)));
+                                view.tables.add(table);
+                                if (row.getBoolean(6)) {
+                                    view.baseTables.add(table);
+                                }
                             }
                         }
                     });

@@ -85,7 +85,7 @@ final class SchemaReader {
             names.add(SqlNames.normalize(table.name()));
             readCascadesInto(table);
         }
-        return new View(names, sources.isComplete);
+        return new View(names, sources.isComplete, sources.baseTables.size() > 1);
     }
 
     private Set<Trigger> readTriggers() throws SQLException {

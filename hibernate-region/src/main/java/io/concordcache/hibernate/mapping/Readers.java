@@ -8,6 +8,10 @@ import java.util.stream.Stream;
 public record Readers(Set<Role> roles, Set<String> spaces) {
     public static final Readers NONE = new Readers(Set.of(), Set.of());
 
+    public boolean isEmpty() {
+        return roles.isEmpty() && spaces.isEmpty();
+    }
+
     static Readers union(Stream<Readers> parts) {
         Readers all = new Readers(new HashSet<>(), new HashSet<>());
         parts.forEach(each -> {

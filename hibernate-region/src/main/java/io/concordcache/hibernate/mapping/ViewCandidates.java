@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
@@ -16,6 +17,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SqlNames normalized}. Immutable.
  */
 public final class ViewCandidates {
+    private static final Pattern SYSTEM_TABLE = Pattern.compile("(?:information_schema|pg_catalog)\\..*");
+
+    /** Includes the sequence tables, which MariaDB has in each database. */
+    private static final Pattern MYSQL_SYSTEM_TABLE = Pattern.compile(
+            "(?:information_schema|performance_schema|mysql|sys)\\..*|(?:.*\\.)?seq_\\d+_to_\\d+(?:_step_\\d+)?");
+
     private final Map<String, Readers> readers = new HashMap<>();
     private final Map<String, Set<String>> declared = new HashMap<>();
     private final Set<String> declaringRoles = new HashSet<>();
@@ -64,11 +72,24 @@ public final class ViewCandidates {
             addReader(each.table(), each.role(), cached, graph.spacesReading(each));
         }
         metadata.getCollectionBindings().forEach(each -> addLinks(metadata, each, cached));
+        Pattern system =
+                factory.getJdbcServices().getDialect() instanceof MySQLDialect ? MYSQL_SYSTEM_TABLE : SYSTEM_TABLE;
+        metadata.collectTableMappings().stream()
+                .filter(Table::isPhysicalTable)
+                .map(table -> SqlNames.qualified(table.getQualifiedTableName().render()))
+                .collect(Collectors.groupingBy(SqlNames::normalize))
+                .forEach((name, namesakes) -> {
+                    if (namesakes.stream().allMatch(system.asMatchPredicate())) {
+                        readers.remove(name);
+                    }
+                });
         analysis.unmappedSources().forEach((role, sources) -> {
             if (!declaringRoles.contains(role.name()) && (cachesQueries || cached.contains(role))) {
                 for (String source : sources) {
-                    addReader(SqlNames.normalize(source), role, cached, graph.spacesOf(role));
-                    unmapped.add(parse(source, factory));
+                    if (!system.matcher(SqlNames.qualified(source)).matches()) {
+                        addReader(SqlNames.normalize(source), role, cached, graph.spacesOf(role));
+                        unmapped.add(parse(source, factory));
+                    }
                 }
             }
         });
@@ -122,7 +143,7 @@ public final class ViewCandidates {
         return parts.length < fromEnd ? null : Identifier.toIdentifier(parts[parts.length - fromEnd]);
     }
 
-    /** Returns the names in formulas, restrictions, subselects and loaders that nothing maps. */
+    /** Returns the names in formulas, restrictions, subselects and loaders that nothing maps, except those of the database's own tables. */
     public Set<QualifiedTableName> unmapped() {
         return unmapped;
     }

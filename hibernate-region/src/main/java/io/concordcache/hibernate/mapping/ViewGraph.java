@@ -20,6 +20,9 @@ public final class ViewGraph {
     /** The tables that a write through a view may change, by the {@linkplain #keyOf view}. */
     private final Map<String, Set<String>> written = new HashMap<>();
 
+    /** The views of several tables, by {@linkplain #keyOf key}. */
+    private final Set<String> joins = new HashSet<>();
+
     private final Map<String, Readers> incomplete = new HashMap<>();
 
     /** @param views by their {@linkplain SqlNames#qualified qualified names} in the mapping */
@@ -41,6 +44,9 @@ public final class ViewGraph {
             }
             if (!view.isComplete() && declared == null) {
                 incomplete.put(qualified, readers);
+            }
+            if (view.hasSeveralTables()) {
+                joins.add(keyOf(qualified));
             }
             written.put(keyOf(qualified), writtenThrough(name, view));
         });
@@ -100,16 +106,17 @@ public final class ViewGraph {
 
     /**
      * Returns what a write through a view changes in the view's tables, and by their cascades. Which table, rows and columns it reaches is unknown.
-     * The view's own readers are left to the write itself, which knows their keys.
+     * The view's own readers are left to the write itself, which knows their keys, unless the view has several tables.
      */
     public Readers readersBehind(String sqlName, MutationType type, CascadeGraph cascades) {
         String view = SqlNames.normalize(sqlName);
+        boolean isJoin = joins.contains(keyOf(sqlName));
         return Readers.union(tablesBehind(sqlName).stream()
                 .map(table -> new TableChange(table, type, null))
                 .flatMap(direct -> cascades.closureOf(direct).stream().map(change -> {
                     Stream<Dependency> affected = graph.dependenciesOn(change.table()).stream()
                             .filter(each -> each.isAffectedBy(change))
-                            .filter(each -> !change.equals(direct) || !comesOnlyFrom(view, each));
+                            .filter(each -> isJoin || !change.equals(direct) || !comesOnlyFrom(view, each));
                     return new Readers(
                             affected.map(Dependency::role).collect(Collectors.toSet()),
                             graph.querySpacesOf(change.table()));

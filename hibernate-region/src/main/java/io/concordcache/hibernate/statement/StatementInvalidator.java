@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.DeclaredCall;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
@@ -24,13 +25,18 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.exception.SQLGrammarException;
 import org.hibernate.metamodel.mapping.JdbcMapping;
@@ -44,6 +50,7 @@ public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
     private final OwnEntryLocker ownEntries;
     private final RowSelector selector;
+    private final Consumer<Readers> lateViews = this::clearLateViews;
     private volatile @Nullable KnownCascades cascades;
 
     private record KnownCascades(DatabaseSchema schema, CascadeGraph graph) {}
@@ -109,7 +116,7 @@ public final class StatementInvalidator implements StatementListener {
                 if (known == null) {
                     clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
                 } else {
-                    clear(
+                    clearAsPrecaution(
                             session,
                             context.database().possibleViews().readersOfMissing(table.name()),
                             ClearCause.BULK_STATEMENT);
@@ -161,6 +168,15 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
         TransactionSync transaction = TransactionSync.of(execution.getSession());
+        if (transaction.reads().hasQueriedDatabase()) {
+            SharedSessionContractImplementor session = execution.getSession();
+            context.database()
+                    .afterSelect(
+                            statement.getSqlString(),
+                            statement.getAffectedTableNames(),
+                            session,
+                            () -> SelectPolicy.allowsCatalog(context.database(), session, statement));
+        }
         transaction.reads().onSuccess();
         if (!transaction.view().hasReadPlainly() && SelectPolicy.isPlainRead(statement, execution, result)) {
             transaction.view().onPlainRead();
@@ -269,7 +285,7 @@ public final class StatementInvalidator implements StatementListener {
     private void lockViews(WriteContext write, String sqlName, String table, @Nullable KnownCascades known) {
         DatabaseProbe database = context.database();
         PossibleViews unknown = database.possibleViews();
-        clear(
+        clearAsPrecaution(
                 write.session(),
                 known == null ? unknown.readersOfAny(table) : unknown.readersOfMissing(table),
                 ClearCause.SUBQUERY);
@@ -312,9 +328,11 @@ public final class StatementInvalidator implements StatementListener {
     @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
     private @Nullable KnownCascades cascadesFor(
             String table, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery statement) {
-        if (!context.database()
-                .lookForTables(
-                        table, session, () -> SelectPolicy.allowsCatalog(context.database(), session, statement))) {
+        DatabaseProbe database = context.database();
+        boolean isKnown =
+                database.lookForTables(table, session, () -> SelectPolicy.allowsCatalog(database, session, statement));
+        database.setLateViewListener(lateViews); // this write may miss the views that are found later
+        if (!isKnown) {
             return null;
         }
         DatabaseSchema schema = context.database().schema();
@@ -345,6 +363,33 @@ public final class StatementInvalidator implements StatementListener {
             locks.recordWrite();
             readers.roles().forEach(role -> locks.lockAll(context.handleOf(role), cause));
         }
+    }
+
+    /** The readers are those of names that may turn out to be views. */
+    private void clearAsPrecaution(SharedSessionContractImplementor session, Readers readers, ClearCause cause) {
+        if (!readers.isEmpty()) {
+            TransactionSync.of(session).locks().lockAsPrecaution(() -> clear(session, readers, cause));
+        }
+    }
+
+    /** Clears what other nodes may have cached from a view while this one wrote its tables without knowing it. */
+    private void clearLateViews(Readers readers) {
+        if (readers.isEmpty()) {
+            return;
+        }
+        StoreConnection store = context.store();
+        store.runInTime(() -> {
+            store.clear(
+                    readers.roles().stream().map(context::handleOf).collect(Collectors.toSet()), ClearCause.SUBQUERY);
+            if (context.sessionFactory().getCache().getTimestampsCache().getRegion()
+                    instanceof TimestampsRegionImpl region) {
+                try {
+                    readers.spaces().forEach(space -> region.invalidate(KeyCodec.ofQuerySpace(space)));
+                } catch (CacheException | StoreException e) {
+                    store.clearLater(Set.of(RoleHandle.ofRegion(region)));
+                }
+            }
+        });
     }
 
     private void recordChange(SharedSessionContractImplementor session, String table) {

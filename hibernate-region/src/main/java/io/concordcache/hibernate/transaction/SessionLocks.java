@@ -43,6 +43,7 @@ public final class SessionLocks {
     private final RoleLocks roles;
     private final BatchLimiter batch;
     private final ConditionalLocks conditional = new ConditionalLocks();
+    private final Precautions precautions = new Precautions();
     private final SessionRows rows;
 
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
@@ -76,7 +77,12 @@ public final class SessionLocks {
         this.batch = new BatchLimiter(session, items);
         this.rows = new SessionRows(session);
         this.lock = new TransactionLock(
-                session, store, connection, this::allLocks, role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
+                session,
+                store,
+                connection,
+                this::allLocks,
+                precautions,
+                role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
     }
 
     public SessionRows rows() {
@@ -125,6 +131,7 @@ public final class SessionLocks {
             connection.get().commits().onWrite();
         }
         purpose = Purpose.WRITE;
+        precautions.onWrite();
         transaction.get().addWriter(this);
     }
 
@@ -146,6 +153,11 @@ public final class SessionLocks {
         collect(locking);
         beforeStatement();
         return wasIdle && timing == LockTiming.PER_CHANGE ? () -> complete(true) : () -> {};
+    }
+
+    /** Takes locks that do not justify a rollback. If the store fails a transaction that needs no others, their roles are cleared afterwards. */
+    public void lockAsPrecaution(Runnable locking) {
+        precautions.take(locking);
     }
 
     private void beforeStatement() {
@@ -191,6 +203,7 @@ public final class SessionLocks {
         collected = locks;
         try {
             locking.run();
+            lock.acquireSkippedIfNeeded();
             if (!locks.keys().isEmpty() || !locks.roleLocks().isEmpty()) {
                 lock.acquireOrPostpone(locks);
             }
@@ -262,7 +275,7 @@ public final class SessionLocks {
     }
 
     public boolean isCleared(RoleHandle role) {
-        return roles.isCleared(role);
+        return precautions.hasOtherLock() && roles.isCleared(role);
     }
 
     /** Locks keys whose change Hibernate does not know of. */
@@ -287,6 +300,7 @@ public final class SessionLocks {
             return;
         }
         LockTarget place = new LockTarget(role, key);
+        precautions.onLock();
         transaction.get().addWriter(this);
         boolean isNew = !isEscalated(role) && items.add(place);
         if (isNew && connection.get().isExposed() && !isFlushingForCommit()) {
@@ -326,6 +340,7 @@ public final class SessionLocks {
     }
 
     private void request(RoleHandle role, @Nullable RoleLock grown) {
+        precautions.onLock();
         transaction.get().addWriter(this);
         if (grown != null && collected != null) {
             collected.roleLocks().put(role, grown);
@@ -339,6 +354,7 @@ public final class SessionLocks {
      * @param since without a conflict, nothing has changed; with one, the role's entries from before this timestamp are still valid
      */
     public void lockOnConflict(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
+        precautions.onLock();
         if (!detectsConflicts() || !conditional.add(checks, role, since, locking)) {
             locking.run();
         }
@@ -386,6 +402,7 @@ public final class SessionLocks {
 
     public void lockSpace(RegionHandle timestamps, Bytes space) {
         LockTarget place = LockTarget.ofSpace(timestamps, space);
+        precautions.onLock();
         recordWrite();
         if (spaces.add(place)) {
             requestKey(place);
@@ -575,6 +592,7 @@ public final class SessionLocks {
 
         roles.restore(Map.of());
         conditional.clear();
+        precautions.clear();
 
         rows.afterCompletion();
         spaces.clear();

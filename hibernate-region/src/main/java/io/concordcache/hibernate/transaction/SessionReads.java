@@ -33,6 +33,7 @@ public final class SessionReads {
         private MissReason staleReason = MissReason.OUTDATED;
         private boolean isResultOmitted;
         private boolean isKeyAmbiguous;
+        private boolean hasUsedConnection;
 
         private Query(JdbcOperationQuery statement) {
             this.statement = statement;
@@ -74,6 +75,10 @@ public final class SessionReads {
 
         public boolean isKeyAmbiguous() {
             return isKeyAmbiguous;
+        }
+
+        public void onConnectionUse() {
+            hasUsedConnection = true;
         }
 
         public void setOnSuccess(Runnable action) {
@@ -126,6 +131,7 @@ public final class SessionReads {
     private @Nullable Load load;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
+    private boolean hasQueriedDatabase;
     private boolean hasQueuedLoads;
     private boolean hasRefreshedInFlush;
 
@@ -200,6 +206,12 @@ public final class SessionReads {
     /** Keeps the success of another kind of statement from counting for the last query. */
     public void forgetLastQuery() {
         ifSucceeded = null;
+        hasQueriedDatabase = false;
+    }
+
+    /** Returns whether the statement that has just ended is a query that the query cache has not answered. Precedes {@link #onSuccess}. */
+    public boolean hasQueriedDatabase() {
+        return hasQueriedDatabase;
     }
 
     public @Nullable Query query() {
@@ -214,6 +226,7 @@ public final class SessionReads {
         return () -> {
             query = outer;
             ifSucceeded = started.onSuccess;
+            hasQueriedDatabase = started.hasUsedConnection;
             collectionCosts = null;
             walked = null;
             if (started.onEnd != null) {

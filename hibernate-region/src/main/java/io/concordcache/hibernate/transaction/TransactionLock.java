@@ -33,6 +33,7 @@ final class TransactionLock {
     private final Supplier<SessionConnection> connection;
     private final Supplier<LockRequest> allLocks;
     private final Consumer<RoleHandle> onCoarsened;
+    private final Precautions precautions;
     private final LockShape shape;
     private final OutboxWriter outbox;
     private @Nullable EarlyLock early;
@@ -45,6 +46,9 @@ final class TransactionLock {
 
     /** Whether the store has left a request of this transaction unacknowledged. */
     private boolean hasFailed;
+
+    /** The roles to clear after the transaction, because it has done without the lock of its precautions. */
+    private Set<RoleHandle> skipped = Set.of();
 
     private final Runnable atBarrier = this::acquirePostponed;
 
@@ -70,12 +74,14 @@ final class TransactionLock {
             StoreConnection store,
             Supplier<SessionConnection> connection,
             Supplier<LockRequest> allLocks,
+            Precautions precautions,
             Consumer<RoleHandle> onCoarsened) {
         this.session = session;
         this.store = store;
         this.connection = connection;
         this.outbox = new OutboxWriter(session, store, connection);
         this.allLocks = allLocks;
+        this.precautions = precautions;
         this.onCoarsened = onCoarsened;
         this.shape = new LockShape(store.locks().predictor());
     }
@@ -124,6 +130,14 @@ final class TransactionLock {
             acquirePostponed();
         } else {
             acquireOrProceed(request);
+        }
+    }
+
+    /** Makes up for a skipped lock once the transaction needs the store for more than precautions. */
+    void acquireSkippedIfNeeded() {
+        if (!skipped.isEmpty() && !precautions.areOnlyNeed()) {
+            acquireOrPostpone(allLocks.get());
+            skipped = Set.of();
         }
     }
 
@@ -273,6 +287,14 @@ final class TransactionLock {
                     store.locks().abandon(id);
                 }
             }
+            if (precautions.areOnlyNeed() && (store.outbox() == null || !session.isTransactionInProgress())) {
+                skipped = allLocks.get().roles();
+                if (!isFirst) {
+                    store.locks().abandon(id);
+                    lock = null;
+                }
+                return request.checks();
+            }
             store.locks().checkMayCommitUnlocked(e);
             // Abandoning the lock also gives up all the keys that it already held.
             proceedUnlocked(allLocks.get());
@@ -329,6 +351,10 @@ final class TransactionLock {
         }
         if (unlocked != null) {
             unlocked.complete();
+        }
+        if (!skipped.isEmpty()) {
+            store.clearLater(skipped);
+            skipped = Set.of();
         }
         lock = null;
         unlocked = null;

@@ -8,7 +8,16 @@ import io.concordcache.hibernate.database.ViewEntities.Listing;
 import io.concordcache.hibernate.database.ViewEntities.Rating;
 import io.concordcache.hibernate.database.ViewEntities.Stock;
 import io.concordcache.hibernate.stress.Database;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
 import java.util.Map;
+import java.util.function.Function;
+import org.hibernate.Session;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.Immutable;
 import org.junit.jupiter.api.Test;
 
 class MariaDbViewTest extends ServerViewContract {
@@ -43,5 +52,92 @@ class MariaDbViewTest extends ServerViewContract {
         executeNative("insert into review values (2, 1)", "review");
         assertCaches(REVIEWS, 2);
         assertThat(logged(HIDDEN)).hasSize(2);
+    }
+
+    @Entity(name = "counted")
+    @Table(name = "visitor")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Counted {
+        @Id
+        long id;
+
+        @Formula("(select count(*) from information_schema.schemata z where 1 = 0)")
+        long schemas;
+
+        @Formula("(select sum(z.seq) from seq_1_to_3 z)")
+        long total;
+    }
+
+    @Entity(name = "engines")
+    @Table(catalog = "information_schema")
+    @Immutable
+    @Cache(usage = CacheConcurrencyStrategy.READ_ONLY)
+    static class Engine {
+        @Id
+        String engine;
+    }
+
+    @Test
+    void aMappedSystemTableIsNotAMissingView() {
+        openBoth(Map.of(), Book.class, Engine.class);
+        Function<Session, Object> engine = session -> session.find(Engine.class, "InnoDB").engine;
+        assertCaches(engine, "InnoDB");
+
+        write(session -> session.persist(new Book()));
+
+        assertHit(engine, "InnoDB");
+    }
+
+    @Test
+    void systemAndSequenceTablesAreNotMissingViews() {
+        openBoth(Map.of(), Book.class, Counted.class);
+        var total = find(Counted.class, 1, each -> each.total + each.schemas);
+        assertCaches(total, 6);
+
+        write(session -> session.persist(new Book()));
+
+        assertHit(total, 6);
+    }
+
+    @Test
+    void aQuotedDatabaseNameMayContainADot() {
+        String home = DatabaseServer.select(url, "select database()");
+        String odd = "`" + home + ".x`";
+        DatabaseServer.execute(adminUrl, "create database " + odd);
+        grantSchema(odd);
+        sql(
+                "create view " + odd + ".`my.view` as select * from " + home + ".book",
+                "create or replace view rating as select id, price as reviews from " + odd + ".`my.view`");
+        try {
+            open(Map.of(), Book.class, Rating.class);
+            assertCaches(REVIEWS, 1);
+
+            write(session -> session.find(Book.class, 1L).price = 5);
+
+            assertCaches(REVIEWS, 5);
+        } finally {
+            sql("drop view rating", RATING);
+        }
+    }
+
+    @Entity(name = "placement")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Placement {
+        @Id
+        long id;
+
+        String name;
+    }
+
+    @Test
+    void aWriteThroughAJoinReachesTheViewsOtherRows() {
+        sql("create view placement as select b.id, s.name from book b join shelf s on s.id = b.shelf");
+        open(Map.of(), Placement.class);
+        var second = find(Placement.class, 2, each -> each.name);
+        assertCaches(second, "top");
+
+        write(session -> session.find(Placement.class, 1L).name = "low");
+
+        assertCaches(second, "low");
     }
 }

@@ -39,7 +39,7 @@ class SqlTextTest {
             execute 'delete from a where id = $1' using old.id; perform app.helper(1)              | DELETE:a UPDATE:m
             """)
     void theTablesThatATriggerWrites(String source, String writes) {
-        TriggerSources sources = new TriggerSources();
+        TriggerSources sources = TriggerSources.ofPostgresql();
         sources.addTrigger("t", "own", source);
         sources.addRoutine("helper", "perform helper(2); refresh materialized view concurrently m");
 
@@ -74,5 +74,24 @@ class SqlTextTest {
         Stream.of(lines.split(";")).forEach(grants::add);
 
         assertThat(grants.showsTriggers("my_db", "note")).isEqualTo(isShown);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            update b u join app.a as x on x.id = u.id set x.n = if(u.n = 1, 2, 3) where u.n = 1 | UPDATE:a
+            update a x, b, audit.c set b.n = x.n, c.n = 1; update d set n = 1                   | UPDATE:b UPDATE:d
+            update a left join `b` `y` using (id) set n = 1                                     | UPDATE:a UPDATE:b
+            update (select id from c) z join a on a.id = z.id set a.n = 1                       | UPDATE:a
+            begin # don't delete from b<br> update `a#` set n = 1 where 'a' = '#'; end          | UPDATE:a#
+            replace a values (1); insert low_priority ignore b set n = replace (n, 1, 2)        | UPDATE:a INSERT:b
+            """)
+    void theTablesThatAMysqlTriggerWrites(String source, String writes) {
+        TriggerSources sources = TriggerSources.ofMysql();
+        sources.addTrigger("t", "own", source.replace("<br>", "\n"));
+
+        assertThat(sources.examine(Set.of("app")))
+                .flatMap(Trigger::writes)
+                .map(write -> write.type() + ":" + write.table())
+                .containsExactlyInAnyOrder(writes.split(" "));
     }
 }
