@@ -1,120 +1,132 @@
 package io.concordcache.raft.marshal.inspect;
 
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether the constructors and setters of a class can create the equal instances that its {@code equals} allows. They run only for a class that seems to
- * convert a field.
+ * Tests whether the constructors of a class can create the equal instances that its {@code equals} allows. They run only for a class that seems to
+ * convert a field, and only if they receive nothing that they could change.
  */
 final class ConstructorProbe {
     /**
      * The result of passing {@link EquivalentValues} for a parameter that sets the field.
      *
      * @param keepsDifference whether the field differs for the equivalent values
-     * @param isConverted whether these instances are equal all the same
-     * @param isIgnored whether the different value gives an equal instance too
+     * @param isConverted whether these instances are equal, and the different value gives an unequal one
      */
-    private record Trial(boolean isPrivate, boolean keepsDifference, boolean isConverted, boolean isIgnored) {}
-
-    private interface Call {
-        @Nullable
-        Object with(Object value) throws ReflectiveOperationException;
-    }
-
-    /** A way to create an instance from one value. */
-    private record Creator(boolean isPrivate, Call call) {
-        /** Returns null if the value is rejected. */
-        @Nullable
-        Object tryCreate(Object value) {
-            try {
-                return call.with(value);
-            } catch (ReflectiveOperationException | RuntimeException e) {
-                return null;
-            }
-        }
-    }
+    private record Trial(boolean keepsDifference, boolean isConverted) {}
 
     private ConstructorProbe() {}
 
-    /** Returns whether the constructors give a final field one value for both equivalent ones, or reject the second. */
+    /** Returns whether only constructors set the field, and they give it one value for both equivalent ones, or reject the second. */
     static boolean normalizes(ObjectShape shape, List<@Nullable Object> values, int field, EquivalentValues tried) {
         if (shape.type().isRecord()
-                || !Modifier.isFinal(shape.fields().get(field).getModifiers())) {
+                || !isEffectivelyFinal(shape.type(), shape.fields().get(field))
+                || Stream.of(shape.type().getDeclaredConstructors())
+                        .anyMatch(each -> accepts(each, tried.one()) && !isHarmless(each))) {
             return false;
         }
         List<Trial> trials = trials(shape, values, field, tried);
         return !trials.isEmpty() && trials.stream().noneMatch(Trial::keepsDifference);
     }
 
-    /**
-     * For an ignored field that resembles a compared one: returns whether the constructors show that the other is not its normal form. The two may
-     * be independent, or the ignored one may be derived. A private or canonical constructor may receive both from a factory method.
-     */
-    static boolean refutesNormalForm(ObjectShape shape, List<@Nullable Object> values, int field) {
-        List<Trial> trials = EquivalentValues.of(
-                        values.get(field), shape.fields().get(field).getType())
-                .stream()
+    /** For a field that {@code equals} ignores: returns whether a constructor stores a parameter in it, and derives what is compared from that. */
+    static boolean derivesNormalForm(ObjectShape shape, List<@Nullable Object> values, int field) {
+        return EquivalentValues.of(values.get(field), shape.fields().get(field).getType()).stream()
                 .flatMap(tried -> trials(shape, values, field, tried).stream())
-                .filter(trial ->
-                        !trial.isIgnored || !(trial.isPrivate || shape.type().isRecord()))
-                .toList();
-        return !trials.isEmpty()
-                && trials.stream().noneMatch(trial -> trial.keepsDifference && trial.isConverted && !trial.isIgnored);
+                .anyMatch(trial -> trial.keepsDifference && trial.isConverted);
+    }
+
+    private static boolean isEffectivelyFinal(Class<?> type, Field field) {
+        return Modifier.isFinal(field.getModifiers())
+                || (Modifier.isPrivate(field.getModifiers())
+                        && hierarchy(type)
+                                .flatMap(owner -> Stream.of(owner.getDeclaredMethods()))
+                                .noneMatch(method -> method.getParameterCount() == 1
+                                        && (method.getName().equalsIgnoreCase("set" + field.getName())
+                                                || method.getName().equals(field.getName()))));
+    }
+
+    private static boolean accepts(Constructor<?> constructor, Object value) {
+        return !constructor.isSynthetic()
+                && Stream.of(constructor.getParameterTypes())
+                        .anyMatch(type ->
+                                MethodType.methodType(type).wrap().returnType().isInstance(value));
+    }
+
+    /** Returns false if the constructor is private, or could change a parameter or a static field of its class. */
+    private static boolean isHarmless(Constructor<?> constructor) {
+        return !Modifier.isPrivate(constructor.getModifiers())
+                && !constructor.isSynthetic()
+                && Stream.of(constructor.getParameterTypes()).allMatch(IsolatedCopies::isImmutable)
+                && hierarchy(constructor.getDeclaringClass())
+                        .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+                        .filter(field -> Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+                        .allMatch(ConstructorProbe::isConstant)
+                && constructor.trySetAccessible();
+    }
+
+    private static boolean isConstant(Field field) {
+        Class<?> type = field.getType();
+        return Modifier.isFinal(field.getModifiers())
+                && (IsolatedCopies.isImmutable(type)
+                        || type == Pattern.class
+                        || type == MathContext.class
+                        || type == field.getDeclaringClass());
+    }
+
+    private static Stream<Class<?>> hierarchy(Class<?> type) {
+        List<Class<?>> owners = new ArrayList<>();
+        for (Class<?> each = type; each != null && !JdkClassAllowList.isJdk(each); each = each.getSuperclass()) {
+            owners.add(each);
+        }
+        return owners.stream();
     }
 
     private static List<Trial> trials(
             ObjectShape shape, List<@Nullable Object> values, int index, EquivalentValues tried) {
         Field field = shape.fields().get(index);
         List<Trial> trials = new ArrayList<>();
-        for (Creator creator : creators(shape, values, field)) {
-            Object one = creator.tryCreate(tried.one());
-            Object equivalent = creator.tryCreate(tried.equivalent());
-            Object different = creator.tryCreate(tried.different());
-            if (one != null && (different == null || differ(field, one, different))) {
-                trials.add(new Trial(
-                        creator.isPrivate,
-                        equivalent != null && differ(field, one, equivalent),
-                        EqualsProbe.areEqual(one, equivalent),
-                        EqualsProbe.areEqual(one, different)));
+        for (Constructor<?> constructor : shape.type().getDeclaredConstructors()) {
+            if (!isHarmless(constructor)) {
+                continue;
+            }
+            List<@Nullable Object> arguments = Arrays.asList(arguments(constructor, shape, values));
+            for (int i = 0; i < arguments.size(); i++) {
+                Object one = tryCreate(constructor, EqualsProbe.replaced(arguments, i, tried.one()));
+                Object equivalent = tryCreate(constructor, EqualsProbe.replaced(arguments, i, tried.equivalent()));
+                Object different = tryCreate(constructor, EqualsProbe.replaced(arguments, i, tried.different()));
+                if (one != null && (different == null || differ(field, one, different))) {
+                    trials.add(new Trial(
+                            equivalent != null && differ(field, one, equivalent),
+                            different != null
+                                    && EqualsProbe.areEqual(one, equivalent)
+                                    && !EqualsProbe.areEqual(one, different)));
+                }
             }
         }
         return trials;
     }
 
-    /** Returns one for each parameter of each constructor, and one for the field's setter, which it calls on a copy. */
-    private static List<Creator> creators(ObjectShape shape, List<@Nullable Object> values, Field field) {
-        List<Creator> creators = new ArrayList<>();
-        for (Constructor<?> constructor : shape.type().getDeclaredConstructors()) {
-            List<@Nullable Object> arguments = Arrays.asList(arguments(constructor, shape, values));
-            IntStream.range(0, constructor.trySetAccessible() ? arguments.size() : 0)
-                    .forEach(i -> creators.add(new Creator(
-                            Modifier.isPrivate(constructor.getModifiers()),
-                            value -> constructor.newInstance(
-                                    EqualsProbe.replaced(arguments, i, value).toArray()))));
+    /** Returns null if an argument is rejected. */
+    private static @Nullable Object tryCreate(Constructor<?> constructor, List<@Nullable Object> arguments) {
+        try {
+            return constructor.newInstance(arguments.toArray());
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return null;
         }
-        for (Method setter : field.getDeclaringClass().getDeclaredMethods()) {
-            if (setter.getName().equalsIgnoreCase("set" + field.getName())
-                    && !Modifier.isStatic(setter.getModifiers())
-                    && setter.trySetAccessible()) {
-                creators.add(new Creator(false, value -> {
-                    Object copy = ConversionProbe.create(shape, values);
-                    setter.invoke(copy, value);
-                    return copy;
-                }));
-            }
-        }
-        return creators;
     }
 
     private static boolean differ(Field field, Object one, Object other) {

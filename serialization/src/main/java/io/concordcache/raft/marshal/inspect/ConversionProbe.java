@@ -209,8 +209,7 @@ final class ConversionProbe {
     private int probeField(ObjectShape known, List<@Nullable Object> values, int field) {
         Object value = values.get(field);
         if (value != null && isIgnored(known, values, field)) {
-            if (hasNormalForm(known, values, field, value)
-                    && !ConstructorProbe.refutesNormalForm(known, values, field)) {
+            if (hasNormalForm(known, values, field, value)) {
                 add(new KeyConversion(Kind.NOTATION, known.type(), known.name(field)));
             }
             return WAS_IGNORED;
@@ -239,13 +238,19 @@ final class ConversionProbe {
         return original != null && EqualsProbe.ignoresChange(original, shape, values, field, other);
     }
 
-    /** Returns whether {@code equals} compares another field that holds the same letters and digits, or the same number. */
+    /**
+     * Returns whether {@code equals} compares another field that is derived from this one. The same letters and digits, or the same number, may be
+     * chance, as with a code and its label. So that field must also be transient, or a constructor must derive it.
+     */
     private static boolean hasNormalForm(ObjectShape shape, List<@Nullable Object> values, int field, Object value) {
         Object essence = essence(value);
         return essence != null
                 && IntStream.range(0, values.size())
                         .filter(other -> other != field && essence.equals(essence(values.get(other))))
-                        .anyMatch(other -> !isIgnored(shape, values, other));
+                        .filter(other -> !isIgnored(shape, values, other))
+                        .anyMatch(other ->
+                                Modifier.isTransient(shape.fields().get(other).getModifiers())
+                                        || ConstructorProbe.derivesNormalForm(shape, values, field));
     }
 
     private static @Nullable Object essence(@Nullable Object value) {
@@ -287,6 +292,9 @@ final class ConversionProbe {
 
     /** Reads the fields, and copies nested beans, so that {@code equals} neither fills a lazy field of the key nor loads an association. */
     static List<@Nullable Object> detachedValues(ObjectShape shape, Object bean, int depth) {
+        if (shape.type().isRecord()) {
+            return IsolatedCopies.ofFields(shape, bean, depth);
+        }
         List<@Nullable Object> values = new ArrayList<>();
         for (Field field : shape.fields()) {
             Object value = FieldLayout.get(field, bean);

@@ -26,6 +26,9 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
     /** How many containers and beans may lie between a field and the value that is varied. */
     private static final int MAX_DEPTH = 3;
 
+    /** The most variants of one field. A text has five, so they cover the first twelve of a nested bean. */
+    private static final int MAX_VARIANTS = 60;
+
     private static final OffsetDateTime TIME = OffsetDateTime.of(2020, 1, 1, 12, 0, 0, 0, ZoneOffset.UTC);
 
     /** Derives the values from the present one where it can, because a record may reject others. */
@@ -39,7 +42,8 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
             return Stream.empty();
         }
         return Stream.concat(ofLeaf(sample), ofParts(sample, depth + 1))
-                .filter(values -> declared.isPrimitive() ? sample instanceof Character : values.fit(declared));
+                .filter(values -> declared.isPrimitive() ? sample instanceof Character : values.fit(declared))
+                .limit(MAX_VARIANTS);
     }
 
     private boolean fit(Class<?> declared) {

@@ -46,7 +46,7 @@ final class KeyEqualityCheck {
         if (CONVERTING.add(conversion.type().getName())) {
             LOG.warn(
                     "Keys are compared by their serialized form, but {}. Equal keys that differ there are different"
-                            + " entries, so a removal through the JCache API can miss. Use a key with one form, such as"
+                            + " entries, so a removal can miss unless it clears the cache. Use a key with one form, such as"
                             + " a record that normalizes the value in its constructor.",
                     conversion.describe());
         }
@@ -97,6 +97,7 @@ final class KeyEqualityCheck {
         }
         List<String> ignored = ignoredFields(key, copy);
         return ignored.isEmpty()
+                        || CONVERTING.contains(key.getClass().getName()) // it may hold the source of a normal form
                 ? null
                 : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
                         + " entries. Make such a field transient; if it holds a hash code, recompute it after deserialization.";

@@ -15,6 +15,7 @@ import java.awt.geom.Rectangle2D;
 import java.io.File;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -252,10 +253,31 @@ class KeyConversionTest {
         }
     }
 
+    static final class Filled extends Lazy {
+        Filled(String text) {
+            super(text);
+        }
+    }
+
+    static final class Transient extends Key<String> {
+        final transient String normal;
+
+        private Transient(String text) {
+            super(text);
+            normal = lower(text);
+        }
+
+        @Override
+        Object compared() {
+            return normal;
+        }
+    }
+
     @Test
     void aNormalFormInAnotherFieldIsRecognizedWithoutChangingTheKey() {
         assertThat(kindOf(new Eager("ann"))).isEqualTo(Kind.NOTATION);
-        Lazy filled = new Lazy("ann") {};
+        assertThat(kindOf(new Transient("Ann"))).isEqualTo(Kind.NOTATION);
+        Lazy filled = new Filled("ann");
         assertThat(filled.compared()).isEqualTo("ann");
         assertThat(kindOf(filled)).isEqualTo(Kind.NOTATION);
 
@@ -270,17 +292,32 @@ class KeyConversionTest {
         assertThat(empty.normal).isNull();
     }
 
-    /** Only a factory method relates its fields. */
-    static final class Factored extends Key<String> {
-        final String raw;
+    static final class Built extends Key<String> {
+        final String label;
 
-        private Factored(String normal, String raw) {
-            super(normal);
-            this.raw = raw;
+        private Built(String code, String label) {
+            super(code);
+            this.label = label;
+        }
+    }
+
+    static final class Role extends Key<String> {
+        String label = "Admin";
+
+        Role() {
+            super("ADMIN");
+        }
+    }
+
+    record Labeled(String code, String label) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Labeled that && code.equals(that.code);
         }
 
-        static Factored of(String raw) {
-            return new Factored(raw.replace("-", ""), raw);
+        @Override
+        public int hashCode() {
+            return code.hashCode();
         }
     }
 
@@ -302,25 +339,163 @@ class KeyConversionTest {
         }
     }
 
-    static final class Category extends Key<String> {
-        private String title;
+    @Test
+    void aFieldThatOnlyResemblesTheComparedOneIsNoConversion() {
+        assertThat(List.of(
+                        new Role(),
+                        new Built("ADMIN", "Admin"),
+                        new Labeled("ADMIN", "Admin"),
+                        new WithSearchText("ann"),
+                        new User("ann", "Ann")))
+                .allSatisfy(key -> assertThat(kindOf(key)).isNull());
+    }
 
-        Category() {
-            super("books");
+    static final class Child extends Key<String> {
+        final List<Object> siblings;
+
+        Child(List<Object> siblings, String name) {
+            super(name);
+            this.siblings = siblings;
+            siblings.add(name);
         }
 
-        Category setTitle(String text) {
-            title = text;
-            return this;
+        @Override
+        Object compared() {
+            return lower(value);
+        }
+    }
+
+    record ChildRecord(Entity parent, List<String> names, String name) implements Serializable {
+        ChildRecord {
+            parent.others.add(name);
+            names.add(name);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof ChildRecord that && name.equalsIgnoreCase(that.name);
+        }
+
+        @Override
+        public int hashCode() {
+            return lower(name).hashCode();
+        }
+    }
+
+    static final class Account extends Key<String> {
+        final List<String> history = new ArrayList<>();
+        String nick = "Ann";
+
+        Account() {
+            super("ann");
+        }
+
+        void setNick(String text) {
+            history.add(text);
+            nick = text;
+        }
+    }
+
+    static final class Unit extends Key<String> {
+        static final List<String> NAMES = new ArrayList<>();
+
+        Unit(String name) {
+            super(name);
+            NAMES.add(name);
+        }
+
+        @Override
+        Object compared() {
+            return lower(value);
+        }
+    }
+
+    static final class Constant extends Key<String> {
+        private Constant(String name) {
+            super(name);
+            Unit.NAMES.add(name);
+        }
+
+        @Override
+        Object compared() {
+            return lower(value);
         }
     }
 
     @Test
-    void constructorsAndSettersTellANormalFormFromAFieldThatOnlyResemblesIt() {
-        assertThat(kindOf(new Category().setTitle("Books"))).isNull();
-        assertThat(kindOf(Factored.of("12"))).isEqualTo(Kind.NOTATION);
-        assertThat(kindOf(new WithSearchText("ann"))).isNull();
-        assertThat(kindOf(new User("ann", "Ann"))).isNull();
+    void probingChangesNoObjectOfTheApplication() {
+        Child child = new Child(new ArrayList<>(), "a");
+        ChildRecord record = new ChildRecord(new Entity(), new ArrayList<>(), "a");
+        Account account = new Account();
+        assertThat(List.of(child, record, new Unit("Mb"), new Constant("Pi")))
+                .allSatisfy(key -> assertThat(kindOf(key)).isEqualTo(Kind.LETTER_CASE));
+        assertThat(kindOf(account)).isNull();
+        assertThat(List.of(child.siblings, record.names, record.parent.others, account.history, Unit.NAMES))
+                .extracting(List::size)
+                .containsExactly(1, 1, 2, 0, 2);
+    }
+
+    static class Money implements Serializable {
+        private BigDecimal amount;
+
+        Money() {}
+
+        Money(BigDecimal amount) {
+            this.amount = amount.setScale(2, RoundingMode.HALF_UP);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Money that && amount.compareTo(that.amount) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return amount.intValue();
+        }
+
+        static final class Mutable extends Money {
+            Mutable(BigDecimal amount) {
+                super(amount);
+            }
+
+            void setAmount(BigDecimal amount) {
+                super.amount = amount;
+            }
+        }
+    }
+
+    @Test
+    void aPrivateFieldWithoutASetterCountsAsFinal() {
+        assertThat(kindOf(new Money(BigDecimal.ONE))).isNull();
+        Money.Mutable mutable = new Money.Mutable(BigDecimal.ONE);
+        mutable.setAmount(BigDecimal.TEN);
+        assertThat(kindOf(mutable)).isEqualTo(Kind.SCALE);
+    }
+
+    record Five<T>(T a, T b, T c, T d, T e) implements Serializable {
+        static <T> Five<T> of(T part) {
+            return new Five<>(part, part, part, part, part);
+        }
+    }
+
+    @Test
+    void aKeyWithManyPartsIsProbedWithFewVariants() {
+        class Wide extends Key<Object> {
+            static int calls;
+
+            Wide() {
+                super(Five.of(Five.of(Five.of("a"))));
+            }
+
+            @Override
+            Object compared() {
+                calls++;
+                return value;
+            }
+        }
+        assertThat(kindOf(new Wide())).isNull();
+        assertThat(Wide.calls).isBetween(1, 200);
     }
 
     record NormalRecord(String text) implements Serializable {
@@ -350,6 +525,17 @@ class KeyConversionTest {
         }
     }
 
+    static final class AlsoTrims extends NormalBean {
+        AlsoTrims(String text) {
+            super(text);
+        }
+
+        @Override
+        Object compared() {
+            return lower(value).strip();
+        }
+    }
+
     @Test
     void aConstructorThatNormalizesLeavesOneForm() {
         assertThat(List.of(
@@ -358,17 +544,6 @@ class KeyConversionTest {
                         new Holder(new NormalRecord("Ann")),
                         new Holder(new NormalBean("Ann"))))
                 .allSatisfy(key -> assertThat(kindOf(key)).isNull());
-
-        class AlsoTrims extends NormalBean {
-            AlsoTrims(String text) {
-                super(text);
-            }
-
-            @Override
-            Object compared() {
-                return lower(value).strip();
-            }
-        }
         assertThat(kindOf(new AlsoTrims("Ann"))).isEqualTo(Kind.WHITE_SPACE);
     }
 
@@ -521,6 +696,14 @@ class KeyConversionTest {
                 assertThat(KEYS.marshal(new Login(name))).isEqualTo(basic.marshal(new Login(name)));
             }
             assertThat(log.all()).singleElement().asString().contains("$Login", "letter case", "'value'", "can miss");
+        }
+    }
+
+    @Test
+    void theSourceOfANormalFormIsNotReportedAsIgnored() {
+        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
+            assertThat(KEYS.marshal(new Eager("Ann"))).isNotEmpty();
+            assertThat(log.all()).singleElement().asString().contains("notation");
         }
     }
 }

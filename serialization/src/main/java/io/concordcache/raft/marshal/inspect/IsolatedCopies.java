@@ -1,0 +1,104 @@
+package io.concordcache.raft.marshal.inspect;
+
+import java.io.File;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Currency;
+import java.util.Date;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the parts of a key for a record's constructor, which may change them. A copy shares nothing mutable with the original, and may be incomplete. */
+final class IsolatedCopies {
+    private static final int MAX_DEPTH = 4;
+    private static final int MAX_ELEMENTS = 8;
+
+    private static final Set<Class<?>> VALUE_TYPES = Set.of(
+            String.class,
+            BigDecimal.class,
+            BigInteger.class,
+            UUID.class,
+            Locale.class,
+            Currency.class,
+            URI.class,
+            URL.class,
+            File.class,
+            X500Principal.class);
+
+    private IsolatedCopies() {}
+
+    /** Returns whether this is one of the JDK's immutable value types. */
+    static boolean isImmutable(Class<?> type) {
+        return VALUE_TYPES.contains(type)
+                || MethodType.methodType(type).unwrap().returnType().isPrimitive()
+                || (type.isEnum() && JdkClassAllowList.isJdk(type))
+                || (!type.isArray() && type.getPackageName().equals("java.time"));
+    }
+
+    /** Returns the values of the fields, with null for what cannot be copied. */
+    static List<@Nullable Object> ofFields(ObjectShape shape, Object bean, int depth) {
+        List<@Nullable Object> values = shape.read(bean);
+        for (int i = 0; i < values.size(); i++) {
+            Object copy = of(values.get(i), depth + 1);
+            Class<?> declared = shape.fields().get(i).getType();
+            values.set(i, declared.isPrimitive() || declared.isInstance(copy) ? copy : null);
+        }
+        return values;
+    }
+
+    private static @Nullable Object of(@Nullable Object value, int depth) {
+        if (value == null || value instanceof Enum || value instanceof Class || isImmutable(value.getClass())) {
+            return value;
+        }
+        try {
+            return depth > MAX_DEPTH || HibernateObjects.isLazy(value) ? null : copy(value, depth);
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    @SuppressWarnings("JavaUtilDate") // applications use Date fields
+    private static @Nullable Object copy(Object value, int depth) {
+        if (ConversionProbe.isBean(value)) {
+            ObjectShape shape = FieldLayout.shapeOf(value.getClass());
+            return shape == null ? null : ConversionProbe.create(shape, ofFields(shape, value, depth));
+        } else if (value instanceof EnumSet<?> constants) {
+            return constants.clone();
+        } else if (value instanceof Collection<?> collection) {
+            Collection<@Nullable Object> copy = value instanceof Set ? new LinkedHashSet<>() : new ArrayList<>();
+            collection.stream().limit(MAX_ELEMENTS).forEach(element -> copy.add(of(element, depth + 1)));
+            return copy;
+        } else if (value instanceof Map<?, ?> map) {
+            Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
+            map.entrySet().stream()
+                    .limit(MAX_ELEMENTS)
+                    .forEach(entry -> copy.put(of(entry.getKey(), depth + 1), of(entry.getValue(), depth + 1)));
+            return copy;
+        } else if (value.getClass().isArray()) {
+            int length = Math.min(Array.getLength(value), MAX_ELEMENTS);
+            Object copy = Array.newInstance(value.getClass().getComponentType(), length);
+            for (int i = 0; i < length; i++) {
+                Array.set(copy, i, of(Array.get(value, i), depth + 1));
+            }
+            return copy;
+        } else if (value instanceof Optional<?> optional) {
+            return Optional.ofNullable(of(optional.orElse(null), depth + 1));
+        }
+        return value instanceof Date date ? date.clone() : null;
+    }
+}
