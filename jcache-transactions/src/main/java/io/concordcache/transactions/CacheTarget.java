@@ -343,7 +343,7 @@ public abstract class CacheTarget {
                 && (!(isDirectPut || hasDirectPuts()) || ConcordAccessLimits.holdsMethodResults(access));
     }
 
-    /** Returns whether a put or eviction must clear the cache to reach the equal keys that have other stored forms. Warns once, and never fails. */
+    /** Returns whether a put or eviction must clear the cache, and store nothing, to reach the equal keys that have other stored forms. Warns once, and never fails. */
     public final boolean mustClearFor(Object key, boolean isDirectPut) {
         return CacheFailures.HAS_CONCORD && ConcordAccessConversions.mustClear(this, key, isDirectPut);
     }
@@ -382,11 +382,12 @@ public abstract class CacheTarget {
     /**
      * Runs the put or eviction of an annotation, which an uncacheable key or value does not fail unless it would skip a writer.
      *
-     * @param clear runs if an equal key may have another entry
+     * @param clear runs if an equal key may have another entry; for a key that converts a field, in place of the change
      */
     public final void applyAnnotation(@Nullable Object key, Runnable change, Runnable clear) {
         if (key != null && mustClearFor(key, false)) {
-            clear.run(); // first, so that a put keeps its value, and an outage defers the clear
+            clear.run(); // a stored value could outlive the concurrent put of an equal key
+            return;
         }
         try {
             change.run();

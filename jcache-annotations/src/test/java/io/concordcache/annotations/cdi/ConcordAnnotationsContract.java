@@ -181,6 +181,9 @@ abstract class ConcordAnnotationsContract extends AnnotationsContract {
 
         @CacheRemove(cacheName = "generated", cacheKeyGenerator = FirstParameter.class)
         public void removeGenerated(Object key) {}
+
+        @CachePut(cacheName = "generated", cacheKeyGenerator = FirstParameter.class)
+        public void putGenerated(@CacheKey Object key, @CacheValue String value) {}
     }
 
     private static Set<String> ignoringCase(String element) {
@@ -215,6 +218,12 @@ abstract class ConcordAnnotationsContract extends AnnotationsContract {
                 keys.getGenerated(new Converting(one), "old");
                 keys.removeGenerated(new Converting(other));
                 assertThat(keys.getGenerated(new Converting(one), "new")).isEqualTo("new");
+
+                // A stored value could outlive the concurrent put of an equal key.
+                keys.putGenerated(new Converting(other), "put");
+                assertThat(List.of(one, other))
+                        .allMatch(form -> keys.getGenerated(new Converting(form), "loaded")
+                                .equals("loaded"));
             });
         }
     }

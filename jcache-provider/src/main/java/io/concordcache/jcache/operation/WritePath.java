@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -430,23 +431,29 @@ public final class WritePath<K, V> {
         }
     }
 
-    /** Passes all keys to {@code removal} in chunks. Entries whose key this node cannot decode are removed directly. */
+    /**
+     * Passes all keys to {@code removal} in chunks. Directly removes the entries that it would miss: this node cannot decode their key, or the chunk holds
+     * an equal key in another form.
+     */
     public void forChunksOfKeys(Consumer<Set<K>> removal) {
         Set<K> chunk = new HashSet<>();
         for (Iterator<Bytes> keys = client.keys(); keys.hasNext(); ) {
             Bytes bytes = keys.next();
             K key = binding.findKey(bytes);
-            if (key == null) {
+            if (key == null || !chunk.add(key) || hasChangedForm(key, bytes)) {
                 var unused = client.write(bytes, Condition.ANY, Mutation.REMOVE);
-                continue;
             }
-            chunk.add(key);
             if (chunk.size() == CHUNK) {
                 removal.accept(chunk);
                 chunk.clear();
             }
         }
         removal.accept(chunk);
+    }
+
+    /** The {@code hashCode} of a key that converts a field may have filled a lazy field with the normal form. */
+    private boolean hasChangedForm(K key, Bytes stored) {
+        return KeyMarshaller.findConversion(key) != null && !binding.key(key).equals(stored);
     }
 
     /** Removes all entries without events and without calling the writer. */

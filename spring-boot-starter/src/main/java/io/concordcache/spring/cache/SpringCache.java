@@ -264,6 +264,8 @@ final class SpringCache extends JCacheCache {
                 && !transactions.isAnnotationPut(getName())
                 && target.mustClearFor(key, true)) {
             clear();
+            var unused = toStoreValue(value); // rejects null if the cache does
+            return;
         }
         if (transaction != null && transactions.guardsDirectPuts()) {
             transaction.putDirect(target, key, beginPut(key, value, transaction));

@@ -244,7 +244,7 @@ class ConvertingKeysTest {
                 assertThat(subject.read(read, "second")).as("%s", read).isEqualTo("second");
 
                 subject.methods().put(subject.name, changed, "third");
-                assertThat(subject.read(changed, "a miss")).isEqualTo("third");
+                assertThat(subject.cache().get(changed)).isNull();
                 assertThat(subject.read(read, "third")).isEqualTo("third");
             }
         });
@@ -292,7 +292,7 @@ class ConvertingKeysTest {
         assertThat(subject.read(ANN, "second")).isEqualTo("second");
 
         subject.cache().put(LOWER_ANN, "third");
-        assertThat(subject.cache().get(LOWER_ANN, String.class)).isEqualTo("third");
+        assertThat(subject.cache().get(LOWER_ANN)).isNull();
         assertThat(subject.read(ANN, "third")).isEqualTo("third");
         assertThat(subject.cache().evictIfPresent(ANN)).isTrue();
         assertThat(subject.cache().get(LOWER_ANN)).isNull();
@@ -307,7 +307,7 @@ class ConvertingKeysTest {
         assertThat(subject.read(ANN, "second")).isEqualTo("second");
 
         subject.methods().putInTransaction(subject.name, LOWER_ANN, "third");
-        assertThat(subject.read(LOWER_ANN, "a miss")).isEqualTo("third");
+        assertThat(subject.cache().get(LOWER_ANN)).isNull();
         assertThat(subject.read(ANN, "third")).isEqualTo("third");
 
         subject.inTransaction(() -> {
@@ -315,6 +315,56 @@ class ConvertingKeysTest {
             assertThat(subject.read(ANN, "before the write")).isEqualTo("before the write");
         });
         assertThat(subject.read(ANN, "fourth")).isEqualTo("fourth");
+
+        subject.inTransaction(() -> subject.cache().put(LOWER_ANN, "fifth"));
+        assertThat(subject.cache().get(ANN)).isNull();
+        assertThat(subject.cache().get(LOWER_ANN)).isNull();
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void putIfAbsentFillsOneFormUntilAnEqualKeyChanges(StoreRole role) {
+        Subject subject = new Subject(role);
+        subject.read(ANN, "read");
+        assertThat(subject.cache().putIfAbsent(LOWER_ANN, "first")).isNull();
+        assertThat(subject.cache().putIfAbsent(LOWER_ANN, "second").get()).isEqualTo("first");
+        subject.evict(ANN);
+        assertThat(subject.cache().get(LOWER_ANN)).isNull();
+    }
+
+    /** Its {@code hashCode} changes its stored form. */
+    static final class LazyEmail implements Serializable {
+        private final String address;
+        private String normal;
+
+        LazyEmail(String address) {
+            this.address = address;
+        }
+
+        private String normal() {
+            normal = normal == null ? address.toLowerCase(Locale.ROOT) : normal;
+            return normal;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof LazyEmail that && normal().equals(that.normal());
+        }
+
+        @Override
+        public int hashCode() {
+            return normal().hashCode();
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void aClearRemovesEveryFormOfAKey(StoreRole role) {
+        Cache cache = new Subject(role).cache();
+        List<Object> keys = List.of(ANN, LOWER_ANN, new LazyEmail("Bob"));
+        keys.forEach(key -> cache.put(key, "old"));
+        cache.clear();
+        assertThat((Iterable<?>) cache.getNativeCache()).isEmpty();
     }
 
     @Test
