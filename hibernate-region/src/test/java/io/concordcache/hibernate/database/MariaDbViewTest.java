@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.database.ViewEntities.Book;
@@ -90,6 +91,7 @@ class MariaDbViewTest extends ServerViewContract {
 
     @Test
     void systemAndSequenceTablesAreNotMissingViews() {
+        assumeTrue(database() == Database.MARIADB, "MySQL has no sequence tables");
         openBoth(Map.of(), Book.class, Counted.class);
         var total = find(Counted.class, 1, each -> each.total + each.schemas);
         assertCaches(total, 6);
@@ -139,5 +141,30 @@ class MariaDbViewTest extends ServerViewContract {
         write(session -> session.find(Placement.class, 1L).name = "low");
 
         assertCaches(second, "low");
+    }
+
+    @Entity(name = "loan")
+    @Immutable
+    @Cache(usage = CacheConcurrencyStrategy.READ_ONLY)
+    static class Loan {
+        @Id
+        long id;
+    }
+
+    @Test
+    void aNameThatASelectReadsAndTheCatalogLacksCostsNoHits() {
+        assumeTrue(database() == Database.MARIADB, "only its driver has initSql");
+        open(
+                Map.of("hibernate.connection.url", url + "&initSql=create temporary table loan select 1 as id"),
+                Book.class,
+                Loan.class);
+        write(session -> session.find(Book.class, 1L).price++);
+        assertThat(logged("has not found")).hasSize(1);
+        var loan = find(Loan.class, 1, each -> each.id);
+        assertCaches(loan, 1);
+
+        write(session -> session.persist(new Book()));
+
+        assertHit(loan, 1);
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.OutageStore;
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.database.ViewEntities.Bargain;
 import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Offer;
@@ -118,7 +119,7 @@ class MissingViewTest extends LibraryFixture {
                 }))
                 .hasStackTraceContaining("must be rolled back");
         assertThatThrownBy(() -> writer.inStatelessTransaction(session -> {
-                    session.insert(new UncachedBook());
+                    Stateless.insert(session, new UncachedBook());
                     session.update(visitor);
                 }))
                 .hasStackTraceContaining("must be rolled back");
