@@ -62,6 +62,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.MimeTypeUtils;
 
 /** A put or eviction reaches every equal key, also if {@code equals} converts a field, so that equal keys have different stored forms. */
 @Tag("slow")
@@ -264,6 +265,7 @@ class ConvertingKeysTest {
                     subject.read(new Name("Ann"), "upper");
                     subject.read(new Name("ann"), "lower");
                     subject.evict(new Name("ann"));
+                    subject.evict(MimeTypeUtils.APPLICATION_JSON); // its constructor normalizes
                     subject.cache().evict(new SimpleKey(7, new Name("ann")));
 
                     assertThat(subject.read(ANN, "a miss")).isEqualTo("ann");

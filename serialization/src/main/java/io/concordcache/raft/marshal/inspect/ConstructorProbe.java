@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,21 @@ final class ConstructorProbe {
      */
     private record Trial(boolean keepsDifference, boolean isConverted) {}
 
+    /** Fields of libraries that a constructor normalizes which may not be called. */
+    private static final Set<String> NORMALIZED = Set.of(
+            "org.javamoney.moneta.Money.number",
+            "org.springframework.util.MimeType.subtype",
+            "org.springframework.util.MimeType.type");
+
     private ConstructorProbe() {}
 
     /** Returns whether only constructors set the field, and they give it one value for both equivalent ones, or reject the second. */
     static boolean normalizes(ObjectShape shape, List<@Nullable Object> values, int field, EquivalentValues tried) {
-        if (shape.type().isRecord()
-                || !isEffectivelyFinal(shape.type(), shape.fields().get(field))
+        Field declared = shape.fields().get(field);
+        if (NORMALIZED.contains(declared.getDeclaringClass().getName() + "." + declared.getName())) {
+            return true;
+        } else if (shape.type().isRecord()
+                || !isEffectivelyFinal(shape.type(), declared)
                 || Stream.of(shape.type().getDeclaredConstructors())
                         .anyMatch(each -> accepts(each, tried.one()) && !isHarmless(each))) {
             return false;
