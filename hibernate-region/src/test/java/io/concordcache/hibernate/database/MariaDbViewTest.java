@@ -1,58 +1,24 @@
 package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.database.ViewEntities.Book;
-import io.concordcache.hibernate.database.ViewEntities.Listing;
-import io.concordcache.hibernate.database.ViewEntities.Rating;
-import io.concordcache.hibernate.database.ViewEntities.Stock;
 import io.concordcache.hibernate.stress.Database;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.util.Map;
-import java.util.function.Function;
-import org.hibernate.Session;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.junit.jupiter.api.Test;
 
-class MariaDbViewTest extends ServerViewContract {
+/** Only MariaDB has sequence tables, and only its driver has {@code initSql}. */
+class MariaDbViewTest extends MysqlFamilyViewContract {
     @Override
     Database database() {
         return Database.MARIADB;
-    }
-
-    @Override
-    void grantSchema(String name) {
-        DatabaseServer.execute(adminUrl, "grant all on " + name + ".* to app");
-    }
-
-    @Test
-    void viewsWhoseTablesAreHiddenGetOneWarningEach() {
-        DatabaseServer.execute(
-                adminUrl, "create user if not exists visitor", "grant select, insert, update, delete on * to visitor");
-        Map<String, String> settings = Map.of("hibernate.connection.url", url.replace("user=app", "user=visitor"));
-
-        open(settings, Book.class, Rating.class, Listing.class, Stock.class);
-        assertThat(logged(HIDDEN)).singleElement().asString().contains("[rating]", "@Synchronize", "SHOW VIEW");
-
-        assertCaches(REVIEWS, 1);
-        assertCaches(query("select reviews from rating"), 1);
-        assertCaches(STOCK, 2);
-        assertCaches(query("select id from stock"), 1);
-        assertThat(logged(HIDDEN)).hasSize(2).last().asString().contains("[stock]");
-
-        DatabaseServer.execute(adminUrl, "grant show view on * to visitor");
-        open(settings, Book.class, Rating.class);
-        assertCaches(REVIEWS, 1);
-        executeNative("insert into review values (2, 1)", "review");
-        assertCaches(REVIEWS, 2);
-        assertThat(logged(HIDDEN)).hasSize(2);
     }
 
     @Entity(name = "counted")
@@ -69,29 +35,8 @@ class MariaDbViewTest extends ServerViewContract {
         long total;
     }
 
-    @Entity(name = "engines")
-    @Table(catalog = "information_schema")
-    @Immutable
-    @Cache(usage = CacheConcurrencyStrategy.READ_ONLY)
-    static class Engine {
-        @Id
-        String engine;
-    }
-
-    @Test
-    void aMappedSystemTableIsNotAMissingView() {
-        openBoth(Map.of(), Book.class, Engine.class);
-        Function<Session, Object> engine = session -> session.find(Engine.class, "InnoDB").engine;
-        assertCaches(engine, "InnoDB");
-
-        write(session -> session.persist(new Book()));
-
-        assertHit(engine, "InnoDB");
-    }
-
     @Test
     void systemAndSequenceTablesAreNotMissingViews() {
-        assumeTrue(database() == Database.MARIADB, "MySQL has no sequence tables");
         openBoth(Map.of(), Book.class, Counted.class);
         var total = find(Counted.class, 1, each -> each.total + each.schemas);
         assertCaches(total, 6);
@@ -99,48 +44,6 @@ class MariaDbViewTest extends ServerViewContract {
         write(session -> session.persist(new Book()));
 
         assertHit(total, 6);
-    }
-
-    @Test
-    void aQuotedDatabaseNameMayContainADot() {
-        String home = DatabaseServer.select(url, "select database()");
-        String odd = "`" + home + ".x`";
-        DatabaseServer.execute(adminUrl, "create database " + odd);
-        grantSchema(odd);
-        sql(
-                "create view " + odd + ".`my.view` as select * from " + home + ".book",
-                "create or replace view rating as select id, price as reviews from " + odd + ".`my.view`");
-        try {
-            open(Map.of(), Book.class, Rating.class);
-            assertCaches(REVIEWS, 1);
-
-            write(session -> session.find(Book.class, 1L).price = 5);
-
-            assertCaches(REVIEWS, 5);
-        } finally {
-            sql("drop view rating", RATING);
-        }
-    }
-
-    @Entity(name = "placement")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-    static class Placement {
-        @Id
-        long id;
-
-        String name;
-    }
-
-    @Test
-    void aWriteThroughAJoinReachesTheViewsOtherRows() {
-        sql("create view placement as select b.id, s.name from book b join shelf s on s.id = b.shelf");
-        open(Map.of(), Placement.class);
-        var second = find(Placement.class, 2, each -> each.name);
-        assertCaches(second, "top");
-
-        write(session -> session.find(Placement.class, 1L).name = "low");
-
-        assertCaches(second, "low");
     }
 
     @Entity(name = "loan")
@@ -153,7 +56,6 @@ class MariaDbViewTest extends ServerViewContract {
 
     @Test
     void aNameThatASelectReadsAndTheCatalogLacksCostsNoHits() {
-        assumeTrue(database() == Database.MARIADB, "only its driver has initSql");
         open(
                 Map.of("hibernate.connection.url", url + "&initSql=create temporary table loan select 1 as id"),
                 Book.class,

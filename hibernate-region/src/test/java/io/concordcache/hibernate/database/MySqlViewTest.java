@@ -4,7 +4,7 @@ import io.concordcache.hibernate.stress.Database;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
-class MySqlViewTest extends MariaDbViewTest {
+class MySqlViewTest extends MysqlFamilyViewContract {
     @Override
     Database database() {
         return Database.MYSQL;
