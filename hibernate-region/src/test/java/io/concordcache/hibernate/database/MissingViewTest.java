@@ -160,7 +160,8 @@ class MissingViewTest extends LibraryFixture {
         open(Map.of("hibernate.session_factory.statement_inspector", overlap), Book.class, Valuation.class);
         assertValuationFails();
         sql(ViewContract.WORTH);
-        reader.inTransaction(ViewContract.VALUATION::apply);
+        assertThat(reader.<Object>fromTransaction(ViewContract.VALUATION::apply))
+                .isEqualTo(3L);
 
         write(session -> session.persist(new Book()));
 
