@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -292,6 +293,11 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     @Override
     public void matched() {
         stabilize();
+    }
+
+    @Override
+    public void replied(LogAppender appender) {
+        notifier.onReply(appender);
     }
 
     @Override

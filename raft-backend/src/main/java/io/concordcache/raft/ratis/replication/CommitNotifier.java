@@ -12,12 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.TimeDuration;
 
 /**
  * Sends followers the commit index when no further entry carries it; Ratis would wait for the next entry or heartbeat.
- * Under load it sends nothing.
+ * Under load it sends nothing. It sends an index once, and again only if the reply shows that the follower is still behind.
  */
 public final class CommitNotifier {
     private static final long PAUSE_MICROS = 1000;
@@ -55,10 +57,20 @@ public final class CommitNotifier {
         }
     }
 
+    /** Handles a follower's reply. It may still be behind, since it commits no entry that it has yet to write. */
+    public void onReply(LogAppender appender) {
+        if (!scheduled.get() && isBehind(appender, LinkAppender::commitInFlight)) {
+            schedule();
+        }
+    }
+
     private void notifyBehind() {
         scheduled.set(false);
-        List<LogAppender> behind =
-                followers.get().alive().filter(this::isBehind).toList();
+        List<LogAppender> behind = followers
+                .get()
+                .alive()
+                .filter(appender -> isBehind(appender, LinkAppender::commitInFlight))
+                .toList();
         boolean notified = false;
         for (LogAppender appender : behind) {
             notified |= triggerHeartbeatIfIdle(appender);
@@ -114,14 +126,16 @@ public final class CommitNotifier {
                     if (appender instanceof LinkAppender link) {
                         link.sendNow();
                     }
-                    if (isBehind(appender)) {
+                    if (isBehind(appender, LinkAppender::commitInHeartbeat)) {
                         appender.triggerHeartbeat();
                     }
                 });
     }
 
-    private boolean isBehind(LogAppender appender) {
-        return appender.getFollower().getCommitIndex()
+    /** @param inFlight returns the commit index that need not be sent again */
+    private boolean isBehind(LogAppender appender, ToLongFunction<LinkAppender> inFlight) {
+        long sent = appender instanceof LinkAppender link ? inFlight.applyAsLong(link) : RaftLog.INVALID_LOG_INDEX;
+        return Math.max(sent, appender.getFollower().getCommitIndex())
                 < Math.min(appender.getRaftLog().getLastCommittedIndex(), stable.getAsLong());
     }
 }

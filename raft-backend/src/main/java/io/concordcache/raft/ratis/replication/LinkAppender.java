@@ -80,8 +80,10 @@ public final class LinkAppender extends LogAppenderBase {
      *
      * @param firstIndex the index of its first entry, or for a heartbeat the index after its previous entry: an idle
      *     leader also learns from heartbeats that a follower's log is shorter
+     * @param commit the commit index that it carries
      */
-    private record InFlightRequest(long firstIndex, boolean hasEntries, long bytes, Timestamp at, long nanos) {}
+    private record InFlightRequest(
+            long firstIndex, boolean hasEntries, long commit, long bytes, Timestamp at, long nanos) {}
 
     private final ScheduledExecutorService timer;
     private final FollowerConnector connector;
@@ -106,6 +108,12 @@ public final class LinkAppender extends LogAppenderBase {
     private final HeartbeatLink heartbeats;
     private final CatchUpHold hold = new CatchUpHold(this);
     private volatile @Nullable Link link;
+
+    /** The commit index of the newest request, until a reply shows what the follower has made of it. Written under the lock. */
+    private volatile long commitInFlight = RaftLog.INVALID_LOG_INDEX;
+
+    /** The same for the newest heartbeat. */
+    private volatile long commitInHeartbeat = RaftLog.INVALID_LOG_INDEX;
 
     /** Whether the last entries were too large to send inline. Avoids reading the next ones inline in vain. */
     private volatile boolean sendsLarge;
@@ -188,6 +196,19 @@ public final class LinkAppender extends LogAppenderBase {
         if (shouldSendAppendEntries() && !sendInline()) {
             getEventAwaitForSignal().signal();
         }
+    }
+
+    /** Returns the commit index that is on its way to the follower; negative for none. Does not block. */
+    long commitInFlight() {
+        return commitInFlight;
+    }
+
+    /**
+     * As {@link #commitInFlight}, but ignores requests with entries. Those take effect only after the follower's disk and clients
+     * have confirmed the entries.
+     */
+    long commitInHeartbeat() {
+        return commitInHeartbeat;
     }
 
     /** Defers the new entries for batching if the follower's priority allows it. Returns whether it did. */
@@ -320,6 +341,7 @@ public final class LinkAppender extends LogAppenderBase {
                         ? request.getPreviousLog().getIndex() + 1
                         : request.getEntries(0).getIndex(),
                 count > 0,
+                request.getLeaderCommit(),
                 request.getSerializedSize(),
                 Timestamp.currentTime(),
                 System.nanoTime());
@@ -332,7 +354,10 @@ public final class LinkAppender extends LogAppenderBase {
             outstandingWithEntries++;
             sendsLarge = sent.bytes > INLINE_BYTES;
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
+        } else {
+            commitInHeartbeat = sent.commit;
         }
+        commitInFlight = sent.commit;
         resetHeartbeatTrigger();
         getFollower().updateLastRpcSendTime(count == 0);
         if (!RaftFrames.send(to, Link.Kind.APPEND_ENTRIES, lastCallId, request)) {
@@ -502,10 +527,16 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     private void resetForResend() {
+        discardOutstanding();
+        getFollower().computeNextIndex(getNextIndexForError(getFollower().getMatchIndex() + 1));
+    }
+
+    private void discardOutstanding() {
         outstanding.clear();
         outstandingWithEntries = 0;
         outstandingBytes = 0;
-        getFollower().computeNextIndex(getNextIndexForError(getFollower().getMatchIndex() + 1));
+        commitInFlight = RaftLog.INVALID_LOG_INDEX;
+        commitInHeartbeat = RaftLog.INVALID_LOG_INDEX;
     }
 
     private long oldest() {
@@ -527,6 +558,12 @@ public final class LinkAppender extends LogAppenderBase {
                 outstandingBytes -= sent.bytes;
                 if (sent.hasEntries()) {
                     outstandingWithEntries--;
+                }
+                if (sent.commit >= commitInFlight) {
+                    commitInFlight = RaftLog.INVALID_LOG_INDEX;
+                }
+                if (sent.commit >= commitInHeartbeat) {
+                    commitInHeartbeat = RaftLog.INVALID_LOG_INDEX;
                 }
             }
             return sent;
@@ -553,7 +590,11 @@ public final class LinkAppender extends LogAppenderBase {
 
         @Override
         public void closed() {
+            boolean hasLostCommit = commitInFlight > getFollower().getCommitIndex();
             disconnected(of);
+            if (hasLostCommit) {
+                triggerHeartbeat(); // there may be no entry to resend
+            }
             getEventAwaitForSignal().signal();
         }
     }
@@ -615,9 +656,7 @@ public final class LinkAppender extends LogAppenderBase {
             if (sent == null) {
                 return; // already discarded after an earlier mismatch
             }
-            outstanding.clear();
-            outstandingWithEntries = 0;
-            outstandingBytes = 0;
+            discardOutstanding();
             // A follower whose next index lies beyond this log has diverged, and detects that from this log's last
             // entry.
             long wanted = Math.min(reply.getNextIndex(), getRaftLog().getNextIndex());

@@ -72,6 +72,9 @@ public final class HookedRpcType implements RpcType {
         /** Called on the leader when a follower's match index has advanced. */
         void matched();
 
+        /** Called on the leader after it has processed a follower's reply. */
+        void replied(LogAppender appender);
+
         /** Returns whether writes may wait for this member, because it holds a read lease or has forwarded a write. */
         boolean isAwaited(String member);
 
@@ -365,6 +368,7 @@ public final class HookedRpcType implements RpcType {
                     && hooks.stable() < appender.getFollower().getMatchIndex()) {
                 onFollowerSuccessAppendEntries(appender.getFollower());
             }
+            hooks.replied(appender);
         }
     }
 }
