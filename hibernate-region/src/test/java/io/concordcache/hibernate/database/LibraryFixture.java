@@ -8,8 +8,11 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.stress.Database;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -41,11 +44,22 @@ abstract class LibraryFixture {
     private final List<SessionFactory> factories = new ArrayList<>();
     private LogLines log;
 
+    /** Null unless the store is a client. */
+    private LocalCluster servers;
+
     /** Returns null for H2. */
     abstract Database database();
 
-    CacheStore openStore() throws IOException, InterruptedException {
-        return MemberStore.start(MemberSettings.memory());
+    boolean isClient() {
+        return false;
+    }
+
+    private CacheStore openStore() throws IOException, InterruptedException {
+        if (!isClient()) {
+            return MemberStore.start(MemberSettings.memory());
+        }
+        servers = LocalCluster.start(LocalCluster.freeMembers("m1"), settings -> settings);
+        return ClientStore.connect(ClientSettings.of("concord", servers.members()));
     }
 
     @BeforeAll
@@ -71,6 +85,9 @@ abstract class LibraryFixture {
     @AfterAll
     void closeStore() throws IOException {
         store.close();
+        if (servers != null) {
+            servers.close();
+        }
     }
 
     @BeforeEach

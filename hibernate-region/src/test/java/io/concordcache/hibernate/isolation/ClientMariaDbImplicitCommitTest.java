@@ -1,0 +1,14 @@
+package io.concordcache.hibernate.isolation;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.WithoutReadTimeout;
+import org.junit.jupiter.api.Tag;
+
+@Tag("long")
+@WithoutReadTimeout
+class ClientMariaDbImplicitCommitTest extends MariaDbImplicitCommitTest {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}
