@@ -141,7 +141,11 @@ final class SessionFactoryCache implements RegionContext {
 
     private void open() {
         try {
-            connection.complete(StoreConnection.open(settings));
+            StoreConnection opened = StoreConnection.open(settings);
+            opened.store()
+                    .preferLeader(); // a commit waits for its lock, which is quickest if the leader invalidates its
+                                     // holders
+            connection.complete(opened);
         } catch (RuntimeException | Error e) {
             connection.completeExceptionally(e);
         }

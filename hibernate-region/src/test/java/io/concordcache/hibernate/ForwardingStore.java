@@ -183,6 +183,11 @@ public class ForwardingStore implements CacheStore {
     }
 
     @Override
+    public void preferLeader() {
+        store.preferLeader();
+    }
+
+    @Override
     public void onLogReset() {
         store.onLogReset();
     }

@@ -389,6 +389,11 @@ final class StoreView implements InstrumentedStore {
     }
 
     @Override
+    public void preferLeader() {
+        store.preferLeader();
+    }
+
+    @Override
     public void onLogReset() {
         store.onLogReset();
     }

@@ -51,6 +51,12 @@ final class ClientComponents {
     final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
     final AtomicBoolean closed = new AtomicBoolean();
 
+    /** Whether this client and those of the other shards prefer their leaders. */
+    final AtomicBoolean prefersLeader;
+
+    /** Null without a lease: such a client is never invalidated, so the leader would save it nothing. */
+    final @Nullable LeaderPreference leaderPreference;
+
     private final @Nullable Tls tls;
     private final boolean ownsMemory;
     private final GroupCommit commit;
@@ -101,6 +107,8 @@ final class ClientComponents {
         lease = settings.readLease().isZero()
                 ? null
                 : new ClientLease(servers, channels, settings, counters, reporter, scheduler);
+        prefersLeader = home == null ? new AtomicBoolean() : home.prefersLeader;
+        leaderPreference = lease == null ? null : new LeaderPreference(servers, channels, lease, prefersLeader);
         joined = new ReadBatcher(
                 servers,
                 channels,
@@ -166,6 +174,9 @@ final class ClientComponents {
             public void onDisconnect(Member member) {
                 if (lease != null) {
                     lease.onDisconnect(member);
+                }
+                if (leaderPreference != null) {
+                    leaderPreference.onDisconnect(member);
                 }
                 servers.onDisconnect();
             }

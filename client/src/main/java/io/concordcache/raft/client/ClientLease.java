@@ -12,6 +12,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -221,13 +222,54 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         });
     }
 
+    /**
+     * Makes this member the one in use, and yields whether it did. A valid lease keeps serving until that member has granted the next
+     * one, and is kept if it grants none.
+     */
+    CompletableFuture<Boolean> moveTo(Member next) {
+        long since = System.nanoTime();
+        if (!copies.isLeasedAt(since)) {
+            return CompletableFuture.completedFuture(servers.use(next));
+        }
+        Request request =
+                new Request.ResumableLease(name, SubLeaseGrant.NO_LEASE, 0, new Request.AccessSample(Map.of()));
+        return channels.call(next, request, TIMEOUT)
+                .thenApply(response -> response instanceof Response.LeaseGrant granted
+                        && granted.lease() != SubLeaseGrant.NO_LEASE
+                        && adopt(next, granted, since));
+    }
+
+    /** A read that races with this may release the new lease, and then requests another. */
+    private boolean adopt(Member next, Response.LeaseGrant granted, long since) {
+        long now = System.nanoTime();
+        long nanos = Math.min(granted.nanos(), longest);
+        if (now - since >= nanos || !servers.use(next)) {
+            sendRelease(next, granted.lease());
+            return false;
+        }
+        Member before = grantor.getAndSet(next);
+        protocol = Protocol.RESUMABLE;
+        sendRelease(before, copies.replaceLease(since, granted.lease(), nanos, now));
+        onLeased(now);
+        return true;
+    }
+
     /** Stops serving entries under the current lease, and notifies the member that granted it. */
     private void release(@Nullable Member before) {
         protocol = Protocol.UNKNOWN;
-        long ended = copies.abandonLease();
-        if (before != null && ended != SubLeaseGrant.NO_LEASE) {
-            lastRelease = channels.call(before, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
+        sendRelease(before, copies.abandonLease());
+    }
+
+    private void sendRelease(@Nullable Member to, long ended) {
+        if (to != null && ended != SubLeaseGrant.NO_LEASE) {
+            lastRelease = channels.call(to, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
         }
+    }
+
+    private void onLeased(long now) {
+        wasLeased.set(true);
+        refusals.set(0);
+        scheduleKeepAlive(now);
     }
 
     /** Returns the request to another member that replaces a failed one, or a completed future. */
@@ -252,9 +294,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
             servers.failOver(asked);
         }
         if (copies.isLeasedAt(now)) {
-            wasLeased.set(true);
-            refusals.set(0);
-            scheduleKeepAlive(now);
+            onLeased(now);
             return DONE;
         }
         boolean isAwaited = refusals.incrementAndGet() < MAX_AWAITED_REFUSALS;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects a client to its cluster, keeps its list of members current, and stops it. Thread-safe. */
 final class ClientLifecycle {
     private static final int IDLE_REFRESH_INTERVALS = 4;
+    private static final long FIRST_MOVE_MILLIS = 1_000;
 
     private final ClientComponents components;
     private final ClientSettings settings;
@@ -42,6 +43,7 @@ final class ClientLifecycle {
             servers.refresh(settings.operationTimeout());
             checkServerRelease(components.catalog.caches());
             scheduleMemberRefresh();
+            moveToLeader();
             components.log.started(
                     who,
                     servers.leader(),
@@ -82,6 +84,24 @@ final class ClientLifecycle {
         }
     }
 
+    void preferLeader() {
+        if (!components.prefersLeader.getAndSet(true)) {
+            moveToLeader();
+        }
+    }
+
+    /** Waits briefly if the client prefers the leader, so that its first reads need no revalidation there. */
+    private void moveToLeader() {
+        LeaderPreference preference = components.leaderPreference;
+        if (preference != null) {
+            var unused = preference
+                    .start()
+                    .copy()
+                    .completeOnTimeout(null, FIRST_MOVE_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
     private void scheduleMemberRefresh() {
         long each = ServerPool.REFRESH_INTERVAL.toMillis();
         var unused =
@@ -94,6 +114,9 @@ final class ClientLifecycle {
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
             var unused = servers.refreshAsync(components.usageReporter.nextProbe())
                     .thenAcceptAsync(components.usageReporter::report, components.scheduler);
+        }
+        if (components.leaderPreference != null) {
+            components.leaderPreference.tick();
         }
     }
 

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a client of a remote cluster. Writes go to the leader under the client's own session, through another
- * member if the leader is unreachable. Reads and change streams use one member, and fail over to another.
+ * member if the leader is unreachable. Reads and change streams use one member, and fail over to another. After
+ * {@link #preferLeader} that member is usually the leader.
  */
 public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardChange.Handler {
 
@@ -268,6 +269,11 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     }
 
     @Override
+    public void preferLeader() {
+        lifecycle.preferLeader();
+    }
+
+    @Override
     public boolean isClustered() {
         return true;
     }
@@ -331,6 +337,11 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     @Override
     public long loadStamp() {
         return reads.loadStamp();
+    }
+
+    /** Returns the member that serves this client's reads. */
+    Member memberInUse() {
+        return servers.current();
     }
 
     public ClientCounters counters() {

@@ -342,6 +342,27 @@ final class ServerPool {
         return leader;
     }
 
+    /** Returns the leader as one of the addresses in use; null if it is unknown or unreachable, and in an outage. */
+    @Nullable
+    Member reachableLeader() {
+        Member target = leader;
+        return target == null || needsForwarding() || isInOutage()
+                ? null
+                : known.stream()
+                        .filter(member -> member.address().equals(target.address()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Makes this member the one in use. Returns false if its address is no longer in use. */
+    synchronized boolean use(Member member) {
+        int index = known.indexOf(member);
+        if (index >= 0) {
+            turn.set(index);
+        }
+        return index >= 0;
+    }
+
     /** Whether writes must reach the leader through another member. */
     boolean needsForwarding() {
         Member target = leader;

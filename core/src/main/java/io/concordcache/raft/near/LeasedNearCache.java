@@ -239,6 +239,21 @@ public final class LeasedNearCache {
         return ended;
     }
 
+    /**
+     * Replaces the lease with one that another member has granted meanwhile, so that no read waits for a lease request. The entries become
+     * unverified, as after {@link #abandonLease}.
+     *
+     * @param since the time at which that request, which named no lease, was created
+     * @return the number of the previous lease; {@link SubLeaseGrant#NO_LEASE} if there was none
+     */
+    public synchronized long replaceLease(long since, long number, long nanos, long now) {
+        long ended = abandonLease();
+        LeaseRequest ask = new LeaseRequest(SubLeaseGrant.NO_LEASE, since);
+        asked = ask;
+        granted(ask, number, nanos, now);
+        return ended;
+    }
+
     private void end() {
         if (lease != null) {
             lease = null;

@@ -207,6 +207,12 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
+     * Makes a client read from the leader from now on, unless the leader has enough such clients. Writes of the keys that it has cached
+     * then take one round trip less. Hibernate's regions call it; other stores ignore it. Blocks for a second at most, and never fails.
+     */
+    default void preferLeader() {}
+
+    /**
      * Returns a number that grows whenever this node finds that the store may have lost writes that it had seen. Versions and timestamps
      * are comparable only while it stays the same, as it does through restarts and failovers that lose nothing.
      */

@@ -591,6 +591,17 @@ public sealed interface Request {
         }
     }
 
+    /**
+     * Asks the leader whether this client may read there, for as long as the connection lasts. {@link Response.Done} admits it, and a
+     * leader with enough such clients responds that it is unavailable. Releases up to 0.6.0 reject this.
+     */
+    record PreferLeader() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
     /** Requests a member's {@link Response.Usage}. */
     record Usage() implements Request {
         @Override

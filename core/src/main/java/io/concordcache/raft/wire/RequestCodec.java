@@ -93,7 +93,8 @@ public final class RequestCodec {
         USAGE,
         RELEASES,
         READINESS,
-        ABSENCE_CAUSE
+        ABSENCE_CAUSE,
+        PREFER_LEADER
     }
 
     private RequestCodec() {}
@@ -200,6 +201,8 @@ public final class RequestCodec {
             UsageCodec.writeReport(out, report);
         } else if (request instanceof Request.Usage) {
             EnumCodec.write(out, RequestTag.USAGE);
+        } else if (request instanceof Request.PreferLeader) {
+            EnumCodec.write(out, RequestTag.PREFER_LEADER);
         } else if (request instanceof Request.AbsenceCause absence) {
             EnumCodec.write(out, RequestTag.ABSENCE_CAUSE);
             out.writeLong(absence.cacheId());
@@ -395,6 +398,7 @@ public final class RequestCodec {
             case USAGE_REPORT -> UsageCodec.readReport(in);
             case USAGE -> new Request.Usage();
             case ABSENCE_CAUSE -> new Request.AbsenceCause(in.readLong(), in.readBytes());
+            case PREFER_LEADER -> new Request.PreferLeader();
             case READINESS -> new Request.Readiness(in.readLong());
             case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
             case ACTIVITY -> new Request.Activity();

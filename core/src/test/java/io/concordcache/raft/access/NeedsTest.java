@@ -181,6 +181,7 @@ class NeedsTest {
         all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
         all.put(new Request.AbsenceCause(7, Bytes.EMPTY), List.of("READ 7"));
         all.put(new Request.Readiness(7), List.of("member"));
+        all.put(new Request.PreferLeader(), List.of("any"));
         all.put(new Request.Usage(), List.of("member"));
         all.put(
                 new Request.UsageReport(Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),

@@ -54,6 +54,27 @@ class LeasedNearCacheTest {
     }
 
     @Test
+    void aReplacedLeaseLeavesItsEntriesUnverifiedAndNeedsNoRequest() {
+        grant(1, 0);
+        load(KEY, "a");
+        LeasedNearCache.Load inFlight = copies.begin(OTHER);
+        LeasedNearCache.LeaseRequest renewal = leased.nextLeaseRequest(LEASE / 2);
+
+        assertThat(leased.replaceLease(1_000, 2, LEASE, 2_000)).isEqualTo(1);
+        copies.loaded(inFlight, "b");
+        leased.granted(renewal, 1, LEASE, 2_000);
+
+        assertThat(leased.leaseNumber()).isEqualTo(2);
+        assertThat(leased.nextLeaseRequest(2_000)).isNull();
+        assertThat(read(KEY, 2_000)).isNull();
+        assertThat(read(OTHER, 2_000)).isNull();
+        assertThat(copies.nextUnverified(10, 100)).containsExactly(KEY);
+        load(KEY, "a");
+        assertThat(read(KEY, 1_000 + LEASE - 1)).isEqualTo("a");
+        assertThat(read(KEY, 1_000 + LEASE)).isNull();
+    }
+
+    @Test
     void invalidatesAKeyACacheOrEverything() {
         grant(1, 0);
         load(KEY, "a");

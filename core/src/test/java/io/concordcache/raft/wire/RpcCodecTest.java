@@ -95,6 +95,7 @@ class RpcCodecTest {
                 new Request.Activity(),
                 new Request.Usage(),
                 new Request.Readiness(7),
+                new Request.PreferLeader(),
                 new Request.AbsenceCause(7, Bytes.wrap(new byte[] {1})),
                 new Request.Releases(List.of("m")),
                 new Request.UsageReport(

@@ -50,6 +50,7 @@ import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.member.rpc.AppendHandler;
 import io.concordcache.raft.member.rpc.CachesProbeHandler;
 import io.concordcache.raft.member.rpc.ChangeStreams;
+import io.concordcache.raft.member.rpc.LeaderPreferenceHandler;
 import io.concordcache.raft.member.rpc.MemberService;
 import io.concordcache.raft.member.rpc.PeerHandler;
 import io.concordcache.raft.member.rpc.ReadHandler;
@@ -341,6 +342,7 @@ final class MemberComponents {
                         (request, caller) ->
                                 request instanceof Request.Readiness asked ? readiness.respond(asked) : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
+                        new LeaderPreferenceHandler(replica, leases.clients()),
                         (request, caller) -> watches.handle(request),
                         new RelayHandler(replica, settings.security().limits()),
                         new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),

@@ -477,6 +477,11 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     }
 
     @Override
+    public void preferLeader() {
+        home.preferLeader();
+    }
+
+    @Override
     public void onLogReset() {
         home.onLogReset();
     }

@@ -58,6 +58,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
         } else if (request instanceof Request.ConditionalRead read) {
             return respond(read, reads.getAll(read.cacheId(), read.keys(), ReadLevel.LINEARIZABLE, read.wanted()));
         } else if (request instanceof Request.ResumableLease lease) {
+            clients.requireRunning();
             leases.awaitLease();
             return clients.grant(lease, caller);
         } else if (request instanceof Request.Lease lease) {

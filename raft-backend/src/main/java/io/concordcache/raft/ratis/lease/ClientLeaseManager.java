@@ -19,6 +19,7 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -143,6 +144,22 @@ public final class ClientLeaseManager implements LogObserver {
     }
 
     // Clients
+
+    /** Returns whether leases are enabled, and this member is not shutting down. */
+    public boolean isGranting() {
+        return leases != null && !ended;
+    }
+
+    /**
+     * Makes a client fail over while this member shuts down, so that its hits need not wait until the connection closes.
+     *
+     * @throws StoreUnavailableException if this member has stopped granting leases
+     */
+    public void requireRunning() {
+        if (ended) {
+            throw new StoreUnavailableException("this member is shutting down; use another member");
+        }
+    }
 
     /** Handles a client's request to get, renew or resume a lease. */
     public Response.LeaseGrant grant(Request.ResumableLease request, Caller caller) {

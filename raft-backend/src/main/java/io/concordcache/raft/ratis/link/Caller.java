@@ -68,6 +68,12 @@ public final class Caller {
         link = inbound;
     }
 
+    /** Returns whether its link is open; false for the caller of a gRPC stream. */
+    public boolean isConnected() {
+        Link inbound = link;
+        return inbound != null && inbound.isOpen();
+    }
+
     /** As {@link Link#relayTo}. */
     public void relayTo(Member target, Runnable onClose) throws IOException {
         Objects.requireNonNull(link).relayTo(target, onClose);
