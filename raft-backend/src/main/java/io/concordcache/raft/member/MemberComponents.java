@@ -301,7 +301,7 @@ final class MemberComponents {
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
         monitor = new MembershipMonitor(context, identity, replicaSupervisor, statusReporter, forwarding.channels());
         levels = new FeatureLevelUpgrader(replica, backgroundCommit, monitor, settings.operationTimeout());
-        TransferReadiness readiness = new TransferReadiness(replica, forwarding.channels(), reconnector::openMissing);
+        TransferReadiness readiness = new TransferReadiness(replica, forwarding.channels(), reconnector);
         admin = new MemberAdmin(
                 settings,
                 replicaSupervisor,

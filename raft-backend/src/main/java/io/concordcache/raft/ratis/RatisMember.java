@@ -99,6 +99,13 @@ public final class RatisMember implements AutoCloseable {
         return links instanceof MemberPort port ? port.links().connectedClients() : 0;
     }
 
+    /** Opens the link on which this member would replicate to another as the leader, and yields whether it is open. Does not block. */
+    public CompletableFuture<Boolean> prepareReplication(Member to) {
+        return links instanceof MemberPort port
+                ? port.links().followers().prepare(to)
+                : CompletableFuture.completedFuture(true);
+    }
+
     public static RaftGroupId groupId(String clusterName) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("concord:" + clusterName).getBytes(StandardCharsets.UTF_8)));
     }

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.TestCa;
@@ -86,11 +87,35 @@ class HeartbeatIT {
             MemberStore survivor = cluster.store(leader.equals("m1") ? "m2" : "m1");
             proxies.forEach(proxy -> proxy.delayEachHandshake(Duration.ofMillis(1_400)));
 
-            cluster.stop(leader);
+            stopWithoutTransfer(cluster, leader);
             TextCache.put(survivor, cache, "k", "v");
 
             assertThat(TextCache.get(survivor, cache, "k", ReadLevel.LINEARIZABLE))
                     .isEqualTo("v");
+        }
+    }
+
+    private static void stopWithoutTransfer(LocalCluster cluster, String id) {
+        RatisMember server = cluster.store(id).current();
+        cluster.store(id).components().replicaSupervisor.close();
+        server.close();
+        cluster.stop(id);
+    }
+
+    /** A successor that began its handshakes after the transfer would step down before they end. */
+    @Test
+    void handshakesThatOutlastTheElectionTimeoutCostAGracefulShutdownNoFurtherElection() throws Exception {
+        try (LocalCluster cluster = startBehindProxies(true)) {
+            long cache = TextCache.create(cluster.store("m1"));
+            String leader = cluster.leader();
+            MemberStore survivor = cluster.store(leader.equals("m1") ? "m2" : "m1");
+            long term = cluster.store(leader).current().term();
+            proxies.forEach(proxy -> proxy.delayEachHandshake(Duration.ofMillis(1_400)));
+
+            cluster.stop(leader);
+            TextCache.put(survivor, cache, "k", "v");
+
+            assertThat(survivor.current().term()).isEqualTo(term + 1);
         }
     }
 }

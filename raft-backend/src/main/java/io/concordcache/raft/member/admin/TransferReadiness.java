@@ -3,6 +3,7 @@ package io.concordcache.raft.member.admin;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.NotSentException;
 import io.concordcache.raft.member.admin.SuccessorChooser.State;
+import io.concordcache.raft.member.read.PeerReconnector;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.store.Member;
@@ -14,32 +15,30 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks and answers whether a voter is ready for a new term: Ratis' updater keeps up with the leader's log, and the connections
- * for the election are open. Thread-safe.
+ * for the election and for replication are open. Thread-safe.
  */
 public final class TransferReadiness {
     /** A time rather than a number of entries, because under load the updater is always some entries behind. */
     private static final Duration TOLERATED_LAG = Duration.ofMillis(200);
 
     private static final long QUERY_MILLIS = 1_000;
+    private static final long HANDSHAKE_WAIT_MILLIS = 200;
 
     /** Longer than a query waits, because a call that times out closes the connection. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private final Replica replica;
     private final MemberChannels channels;
-    private final Function<List<Member>, CompletableFuture<Boolean>> connect;
+    private final PeerReconnector reconnector;
 
-    /** @param connect begins to open the election connections to these members, and soon tells whether they are open */
-    public TransferReadiness(
-            Replica replica, MemberChannels channels, Function<List<Member>, CompletableFuture<Boolean>> connect) {
+    public TransferReadiness(Replica replica, MemberChannels channels, PeerReconnector reconnector) {
         this.replica = replica;
         this.channels = channels;
-        this.connect = connect;
+        this.reconnector = reconnector;
     }
 
     /** On a follower: responds to the leader. Blocks briefly. */
@@ -48,9 +47,21 @@ public final class TransferReadiness {
         if (voters == null) {
             throw new StoreUnavailableException("this member has stopped, or is in no configuration");
         }
-        boolean isConnected = connect.apply(voters.others()).join();
+        boolean isConnected = reconnector.openMissing(voters.others()).join() && openReplicationLinks(voters.others());
         return new Response.Readiness(
                 isConnected && replica.stateMachine().awaitFollowed(request.index(), TOLERATED_LAG));
+    }
+
+    /** Returns whether the links to all members that respond are open; a slow handshake continues for the next query. */
+    private boolean openReplicationLinks(List<Member> others) {
+        List<CompletableFuture<Boolean>> links = others.stream()
+                .filter(other -> !reconnector.isSilent(other))
+                .map(other -> replica.member()
+                        .prepareReplication(other)
+                        .copy()
+                        .completeOnTimeout(false, HANDSHAKE_WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .toList();
+        return links.stream().allMatch(CompletableFuture::join);
     }
 
     /** On the leader: asks a voter. Completes normally within a second. */
@@ -59,7 +70,7 @@ public final class TransferReadiness {
         return channels.call(voter, request, CALL_TIMEOUT)
                 .handle(TransferReadiness::stateOf)
                 .thenCombine(
-                        connect.apply(List.of(voter)),
+                        reconnector.openMissing(List.of(voter)),
                         (state, isConnected) -> isConnected ? state : Collections.max(List.of(state, State.LAGGING)))
                 .completeOnTimeout(State.SILENT, QUERY_MILLIS, TimeUnit.MILLISECONDS);
     }

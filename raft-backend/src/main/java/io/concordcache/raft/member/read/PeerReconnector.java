@@ -62,6 +62,11 @@ public final class PeerReconnector {
         return others.stream().map(other -> connections.get(other.id())).allMatch(SETTLED::contains);
     }
 
+    /** Returns whether this member did not respond to its last ping. */
+    public boolean isSilent(Member other) {
+        return connections.get(other.id()) == Connection.SILENT;
+    }
+
     /**
      * Pings the members that have no connection, which opens one if they respond. Does not wait.
      *

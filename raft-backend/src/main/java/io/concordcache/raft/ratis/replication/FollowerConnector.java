@@ -1,25 +1,32 @@
 package io.concordcache.raft.ratis.replication;
 
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Opens a leader's links to its followers. A new leader steps down if its TLS handshakes outlast the election timeout,
  * and so would each successor. A link that is established too late is therefore kept for this member's next term.
- * Thread-safe.
+ * Before a transfer of leadership, the links are opened in advance. Thread-safe.
  */
 public final class FollowerConnector {
+    private static final Logger LOG = Log.of(FollowerConnector.class);
+
     /** Long enough for every other voter to fail a term in between. */
     private static final long SPARE_SECONDS = 30;
 
@@ -30,6 +37,9 @@ public final class FollowerConnector {
     private final LinkCompression compression;
     private final @Nullable Tls tls;
     private final Map<InetSocketAddress, UnusedLink> spares = new ConcurrentHashMap<>();
+
+    /** The attempts of {@link #prepare} that are in progress. */
+    private final Map<InetSocketAddress, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
 
     FollowerConnector(ScheduledExecutorService timer, LinkCompression compression, @Nullable Tls tls) {
         this.timer = timer;
@@ -52,8 +62,7 @@ public final class FollowerConnector {
             throws IOException {
         UnusedLink ready = spares.remove(address);
         if (ready == null || !ready.link.isOpen()) {
-            DeferredReceiver deferred = new DeferredReceiver();
-            ready = new UnusedLink(connect(address, "concord-append", deferred), deferred);
+            ready = openUnused(address);
         }
         if (!isLeading.getAsBoolean()) {
             keep(address, ready);
@@ -61,6 +70,46 @@ public final class FollowerConnector {
         }
         ready.receiver.target = receiver;
         return ready.link;
+    }
+
+    private UnusedLink openUnused(InetSocketAddress address) throws IOException {
+        DeferredReceiver deferred = new DeferredReceiver();
+        return new UnusedLink(connect(address, "concord-append", deferred), deferred);
+    }
+
+    static InetSocketAddress addressOf(Member member) {
+        return InetSocketAddress.createUnresolved(member.host(), member.port());
+    }
+
+    /** Opens a spare link to a member unless there is one, and yields whether it is open. Does not block. */
+    public CompletableFuture<Boolean> prepare(Member member) {
+        InetSocketAddress address = addressOf(member);
+        CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+        CompletableFuture<Boolean> earlier = attempts.putIfAbsent(address, attempt);
+        if (earlier != null) {
+            return earlier;
+        }
+        StoreThreads.daemon("concord-connect", timer)
+                .newThread(() -> {
+                    boolean isOpen = ensureSpare(address);
+                    attempts.remove(address);
+                    attempt.complete(isOpen);
+                })
+                .start();
+        return attempt;
+    }
+
+    private boolean ensureSpare(InetSocketAddress address) {
+        try {
+            UnusedLink spare = spares.get(address);
+            if (spare == null || !spare.link.isOpen()) {
+                keep(address, openUnused(address));
+            }
+            return true;
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("could not open a spare link to {}", address, e);
+            return false;
+        }
     }
 
     private void keep(InetSocketAddress address, UnusedLink spare) {

@@ -149,8 +149,7 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     private InetSocketAddress address() {
-        Member follower = Member.parse(getFollower().getPeer().getAddress());
-        return InetSocketAddress.createUnresolved(follower.host(), follower.port());
+        return FollowerConnector.addressOf(Member.parse(getFollower().getPeer().getAddress()));
     }
 
     @Override
