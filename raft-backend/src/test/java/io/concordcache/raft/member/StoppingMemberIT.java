@@ -29,7 +29,7 @@ class StoppingMemberIT {
     void itsClientsGetHitsElsewhereAndAreNotAdmittedAgain() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(3);
                 MemberChannels channels =
-                        new MemberChannels("concord", LinkCompression.OFF, null, null, new Traces(null))) {
+                        new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.found())) {
             MemberStore leader = cluster.store(cluster.leader());
             Member address = leader.components().cluster.self();
             long cache = TextCache.create(leader);
