@@ -87,6 +87,24 @@ public final class RegionReader implements RemovalSource {
         return entry != null && ValueCodec.hasTag(entry.value(), tag);
     }
 
+    /** Returns the entry that this node has, or null. Only a hint. */
+    @Nullable
+    Entry peekEntry(Bytes key) {
+        return store.readInTime(region, () -> reader.peek(key));
+    }
+
+    /** Returns the entry if this node has it, and a valid read lease proves that it is current. Otherwise returns null. */
+    @Nullable
+    Entry leasedEntry(Bytes key) {
+        return store.readInTime(region, () -> {
+            long revision = reader.revision(key);
+            Entry entry = reader.peek(key);
+            return entry != null && reader.isAt(key, revision, entry.expiresAtMillis(), ReadLevel.LINEARIZABLE)
+                    ? entry
+                    : null;
+        });
+    }
+
     /** Returns the value that this node has, or null. Only a hint: it may be stale, and must not reach the application. */
     public @Nullable Object peek(Bytes key, long tag) {
         Entry entry = store.readInTime(region, () -> reader.peek(key));

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,11 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
 
     /** Returns what releases the lock. */
     Runnable acquire(Consumer<LockRequest> ifUnavailable) {
-        LockId id = tryAcquire();
+        return acquire(ifUnavailable, () -> false);
+    }
+
+    private Runnable acquire(Consumer<LockRequest> ifUnavailable, BooleanSupplier givesUp) {
+        LockId id = tryAcquire(givesUp);
         if (id == null) {
             ifUnavailable.accept(bounded());
         }
@@ -39,7 +44,12 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
     }
 
     void invalidate() {
-        acquire(request -> {}).run();
+        invalidate(() -> false);
+    }
+
+    /** @param givesUp whether to stop waiting for the store */
+    void invalidate(BooleanSupplier givesUp) {
+        acquire(request -> {}, givesUp).run();
     }
 
     /** Takes a new lock, because the transaction's own may have expired while it waited for the database. */
@@ -50,7 +60,7 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
                         + " If it may commit even later, evict these regions afterwards (see docs/guarantees.md)",
                 changes.regions().stream().map(RegionHandle::getName).toList(),
                 blockedMillis);
-        if (tryAcquire() == null) {
+        if (tryAcquire(() -> false) == null) {
             clearLater();
             var unused = store.runLater(this::clearLater, Duration.ofMillis(blockedMillis));
         }
@@ -60,13 +70,13 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
         store.clearLater(changes.roles());
     }
 
-    private @Nullable LockId tryAcquire() {
+    private @Nullable LockId tryAcquire(BooleanSupplier givesUp) {
         if (!mayWait || store.store().outage() != null) {
             return null;
         }
         LockId id = store.newLockId();
         try {
-            bounded().acquire(store, id, () -> false, role -> {});
+            bounded().acquire(store, id, givesUp, role -> {});
             return id;
         } catch (StoreException | CacheException e) {
             store.locks().abandon(id);

@@ -1,0 +1,189 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.hibernate.store.SpaceMarkers.Marker;
+import io.concordcache.hibernate.store.StandingLock.Step;
+import io.concordcache.hibernate.store.StandingLock.View;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.node.ExitHook;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the {@link StandingLock} of each query space to the store and the background thread. Only closing may wait for the network. Thread-safe. */
+public final class StandingLocks implements ExitHook.Task {
+    private final StoreConnection store;
+    private final Map<Bytes, Space> spaces = new ConcurrentHashMap<>();
+
+    /** Null unless standing locks are switched on. */
+    private volatile @Nullable Timestamps timestamps;
+
+    private volatile boolean isClosed;
+
+    private record Timestamps(RegionHandle region, SpaceMarkers markers) {}
+
+    StandingLocks(StoreConnection store) {
+        this.store = store;
+    }
+
+    /** Switches standing locks on, unless the store is a single node. */
+    public void attach(RegionHandle region, SpaceMarkers markers) {
+        if (store.store().isClustered() && ExitHook.add(this)) {
+            timestamps = new Timestamps(region, markers);
+        }
+    }
+
+    public boolean isAttached() {
+        return timestamps != null;
+    }
+
+    /** Returns whether a commit could now {@link #claim} these spaces. */
+    public boolean cover(List<Bytes> keys) {
+        return keys.stream()
+                .map(spaces::get)
+                .allMatch(space -> space != null && space.lock.isStanding() && space.lock.covers(space.view()));
+    }
+
+    /**
+     * Counts a commit that changes only these spaces, and lets it rely on their standing locks.
+     *
+     * @return null if the commit needs a lock of its own. Otherwise what to call when the database transaction has certainly ended; if that returns
+     *     false, the caller must invalidate the spaces
+     */
+    public @Nullable BooleanSupplier claim(List<Bytes> keys) {
+        Timestamps attached = timestamps;
+        if (attached == null) {
+            return null;
+        }
+        List<Space> all = keys.stream()
+                .map(key -> spaces.computeIfAbsent(key, same -> new Space(attached, key)))
+                .toList();
+        all.forEach(Space::onCommit);
+        List<BooleanSupplier> ends = new ArrayList<>();
+        for (Space space : all) {
+            StandingLock.Claim claim = space.lock.isStanding() ? space.lock.claim(space.view()) : null;
+            if (claim == null) {
+                var unused = endAll(ends);
+                return null;
+            }
+            ends.add(() -> space.end(claim));
+        }
+        return () -> endAll(ends);
+    }
+
+    private static boolean endAll(List<BooleanSupplier> ends) {
+        boolean wereHeld = true;
+        for (BooleanSupplier end : ends) {
+            wereHeld &= end.getAsBoolean();
+        }
+        return wereHeld;
+    }
+
+    /** The {@link LockClient} waits for the unlocks. */
+    @Override
+    public Runnable finish() {
+        isClosed = true;
+        spaces.values().forEach(Space::advance);
+        return () -> {};
+    }
+
+    /** Releases the locks. One that a commit still relies on is released at the end of that commit, or expires. */
+    void close() {
+        finish().run();
+        ExitHook.remove(this);
+    }
+
+    private final class Space {
+        private final Timestamps owner;
+        private final Bytes key;
+        private final StandingLock lock = new StandingLock(store.locks().timeoutMillis(), store::newLockId);
+        private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+        Space(Timestamps owner, Bytes key) {
+            this.owner = owner;
+            this.key = key;
+        }
+
+        /** Below the feature level of prefix locks, a client does not notice that a server has lost writes. */
+        View view() {
+            Marker marker = store.clearer().hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
+            return new View(marker, store.generation(), Stamp.millis(store.now()), System.nanoTime());
+        }
+
+        void onCommit() {
+            lock.onCommit(System.nanoTime());
+            schedule();
+        }
+
+        boolean end(StandingLock.Claim claim) {
+            boolean wasHeld = lock.end(claim, view());
+            if (isClosed) {
+                advance();
+            }
+            return wasHeld;
+        }
+
+        private void schedule() {
+            if (lock.isActive() && isScheduled.compareAndSet(false, true)) {
+                var unused = store.runLater(this::tick, StandingLock.TICK);
+            }
+        }
+
+        private void tick() {
+            try {
+                advance();
+            } finally {
+                isScheduled.set(false);
+                schedule();
+            }
+        }
+
+        /** Synchronized, so that an unlock is sent after the requests for its lock. */
+        synchronized void advance() {
+            if (isClosed) {
+                lock.close();
+            }
+            if (!lock.isActive()) {
+                return;
+            }
+            View now = view();
+            Step step = lock.next(now);
+            if (step instanceof Step.Announce) {
+                owner.markers.announce(key);
+            } else if (step instanceof Step.Lock request) {
+                send(request);
+            } else if (step instanceof Step.Unlock unlock) {
+                send(unlock);
+            }
+            if (now.marker().equals(Marker.UNKNOWN) && lock.isActive()) {
+                owner.markers.fetch(key);
+            }
+        }
+
+        private void send(Step.Lock request) {
+            var unused = store.store()
+                    .submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots(), List.of()))
+                    .whenComplete(
+                            (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
+        }
+
+        private void send(Step.Unlock unlock) {
+            Set<RoleHandle> repaired = unlock.wasClaimed() ? Set.of(RoleHandle.ofRegion(owner.region)) : Set.of();
+            store.locks().unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots(), repaired));
+            if (unlock.mayBeOvertaken()) {
+                store.locks().abandon(unlock.id()); // only the unlock of an absent lock ends its id
+            }
+        }
+
+        private List<Slot> slots() {
+            return List.of(owner.region.slot(key));
+        }
+    }
+}
