@@ -3,7 +3,7 @@
 network.py MICROSECONDS
 
 Prints "ok up" when ready. Answers a line of port numbers with the number of TCP packets that have carried data to or from
-them. Exits when its input is closed.
+them. A line "delay MICROSECONDS" changes the delay. Exits when its input is closed.
 """
 
 import collections
@@ -67,7 +67,12 @@ def forward(device, delay):
             line = sys.stdin.readline()
             if not line:
                 return
-            print("ok", sum(counts[int(port)] for port in line.split()), flush=True)
+            words = line.split()
+            if words[:1] == ["delay"]:
+                delay = int(words[1]) / 1e6
+                print("ok changed", flush=True)
+            else:
+                print("ok", sum(counts[int(port)] for port in words), flush=True)
         while queue and queue[0][0] <= time.monotonic():
             os.write(device, queue.popleft()[1])
 

@@ -1,4 +1,4 @@
-# Runs PostgreSQL with a copy of shop.sql in each named database. Prints "ok" and its version, and exits when its input is closed.
+# Runs PostgreSQL with a copy of shop.sql in each named database. Prints "ok", its process id and its version, and exits when its input is closed.
 set -euo pipefail
 PATH=$PATH:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1)
 hash initdb pg_ctl psql
@@ -18,5 +18,5 @@ sql -f "$schema"
 for database in "$@"; do
   sql -c "create database $database"
 done
-echo "ok $(sql -c 'show server_version' | cut -d ' ' -f 1)"
+echo "ok $(head -1 "$data/postmaster.pid") $(sql -c 'show server_version' | cut -d ' ' -f 1)"
 cat >/dev/null

@@ -79,7 +79,7 @@ public record FigureTable(
         }
 
         /** Marks this figure, unless it already has a caveat. */
-        Figure unsettledIf(boolean condition) {
+        public Figure unsettledIf(boolean condition) {
             return condition && caveat == Caveat.NONE ? new Figure(row, column, value, unit, Caveat.UNSETTLED) : this;
         }
 

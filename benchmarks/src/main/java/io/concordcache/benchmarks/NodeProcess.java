@@ -110,7 +110,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Returns the CPU time of all threads, including those that have exited. */
-    long cpuNanos() {
+    public long cpuNanos() {
         return process.info()
                 .totalCpuDuration()
                 .orElseThrow(() -> new IllegalStateException(name + " has exited"))

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  benchmarks/run --application --smoke",
             "  benchmarks/run --application --columns none,client --phases warm,cold",
-            "  benchmarks/run --application --users --states full-load --rtt 40",
+            "  benchmarks/run --application --users --states full-load,slow-network --columns client,hazelcast",
             "  benchmarks/run --application --verify     measures the cost of verifying hits",
             "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
             "  benchmarks/run --page application         also updates the documentation"
@@ -59,7 +60,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (all but unawaited, leased and watching); ratios need none")
+            description = "any of ${COMPLETION-CANDIDATES} (all but awaited, leased and watching); ratios need none")
     private List<Column> columns = new ArrayList<>();
 
     @Option(
@@ -79,17 +80,19 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
         @Option(
                 names = "--round-trips",
-                description = "measure small transactions with 10 ms per round trip, in place of the phases, for none,"
-                        + " client and unawaited; takes about 2 minutes")
+                description =
+                        "measure small transactions with 10 and 40 ms per round trip, in place of the phases, for none,"
+                                + " member, client and awaited; takes about 6 minutes")
         boolean roundTrips;
 
-        @Option(names = "--commits", description = "like --round-trips, but only the transactions that write")
+        @Option(names = "--commits", description = "like --round-trips, but only count the round trips of three writes")
         boolean commits;
 
         @Option(
                 names = "--users",
-                description = "measure concurrent users and failures with 10 ms per round trip, in place of the phases,"
-                        + " for none, client, unawaited, leased and hazelcast; takes about 5 minutes")
+                description =
+                        "measure concurrent users and failures with 10 and 40 ms per round trip, in place of the phases,"
+                                + " for none, member, client, awaited, leased and hazelcast; takes about 12 minutes")
         boolean users;
 
         Duration roundTrip() {
@@ -111,10 +114,10 @@ public final class ApplicationBenchmark implements Callable<Integer> {
     private @Nullable Integer roundTripMillis;
 
     @Option(
-            names = "--clients-on",
-            paramLabel = "SERVERS",
-            description = "followers or leader: where Concord's clients read (followers)")
-    private ClientPlacement placement = ClientPlacement.FOLLOWERS;
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description = "a Hibernate property for Concord's columns; may be repeated")
+    private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--smoke", description = "send only a few requests; the latencies mean nothing")
     private boolean smoke;
@@ -166,24 +169,22 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         Duration roundTrip = roundTripMillis == null ? comparison.roundTrip() : Duration.ofMillis(roundTripMillis);
         Set<Column> chosen = chosenColumns();
         Path logs = out.resolve("application-logs");
-        try (Testbed testbed = new Testbed(jvmOptions(), roundTrip, logs)) {
+        try (Testbed testbed = new Testbed(jvmOptions(), settings, roundTrip, logs)) {
             Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
             String postgreSql = testbed.startDatabase(chosen);
             List<Deployment> deployments = chosen.stream()
-                    .map(column -> new Deployment(testbed, column, placement))
+                    .map(column -> new Deployment(testbed, column))
                     .toList();
             Measurements measurements = new Measurements();
             int rounds = smoke ? 1 : 3;
             if (comparison.sqlChanges) {
                 write("sql-changes", measureSqlChanges(deployments, measurements), postgreSql);
             } else if (comparison.roundTrips) {
-                write("round-trips", new RoundTripComparison(started(deployments), rounds).all(), postgreSql);
+                write("round-trips", new RoundTripComparison(testbed, started(deployments), rounds).all(), postgreSql);
             } else if (comparison.commits) {
-                write("commits", new RoundTripComparison(started(deployments), rounds).commits(), postgreSql);
+                write("commits", new RoundTripComparison(testbed, started(deployments), rounds).commits(), postgreSql);
             } else if (comparison.users) {
-                Set<UserComparison.State> wanted =
-                        states.isEmpty() ? EnumSet.allOf(UserComparison.State.class) : EnumSet.copyOf(states);
-                write("users", new UserComparison(started(deployments), rounds, roundTrip).measure(wanted), postgreSql);
+                measureUsers(new UserComparison(testbed, rounds), deployments, postgreSql);
             } else {
                 try {
                     measure(deployments, measurements);
@@ -219,11 +220,11 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             return EnumSet.copyOf(columns);
         }
         if (comparison.roundTrips || comparison.commits) {
-            return EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED);
+            return EnumSet.of(Column.NONE, Column.MEMBER, Column.CLIENT, Column.AWAITED);
         }
         return comparison.users
-                ? EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED, Column.LEASED, Column.HAZELCAST)
-                : EnumSet.complementOf(EnumSet.of(Column.UNAWAITED, Column.LEASED, Column.WATCHING));
+                ? EnumSet.of(Column.NONE, Column.MEMBER, Column.CLIENT, Column.AWAITED, Column.LEASED, Column.HAZELCAST)
+                : EnumSet.complementOf(EnumSet.of(Column.AWAITED, Column.LEASED, Column.WATCHING));
     }
 
     private List<Deployment> started(List<Deployment> deployments) throws Exception {
@@ -233,6 +234,24 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         }
         progress("started");
         return deployments;
+    }
+
+    /** Writes the columns that are complete even if one fails. */
+    private void measureUsers(UserComparison users, List<Deployment> deployments, String postgreSql) throws Exception {
+        Set<UserComparison.State> wanted =
+                states.isEmpty() ? EnumSet.allOf(UserComparison.State.class) : EnumSet.copyOf(states);
+        try {
+            for (Deployment deployment : deployments) {
+                var unused = started(List.of(deployment));
+                users.measure(deployment, wanted);
+                deployment.stop();
+            }
+        } finally {
+            write("users", users.figures(), postgreSql);
+            if (wanted.contains(UserComparison.State.SLOW_NETWORK)) {
+                write("full-load", users.slowNetworkFigures(), postgreSql);
+            }
+        }
     }
 
     private Phases start(List<Deployment> deployments, Phases.Size size, Measurements measurements) throws Exception {
@@ -286,7 +305,8 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     private List<String> configurations(List<Figure> figures, String postgreSql) {
         Stream<String> caches = Stream.of(
-                        Column.CLIENT.title() + ": " + placement.description,
+                        Column.CLIENT.title()
+                                + ": each instance is given the address of a follower, and then chooses its server",
                         "Ehcache " + JarVersions.find("ehcache-")
                                 + ": JCache, unbounded heap tier, by reference, not clustered",
                         "Hazelcast " + JarVersions.find("hazelcast-") + ": `HazelcastLocalCacheRegionFactory` "

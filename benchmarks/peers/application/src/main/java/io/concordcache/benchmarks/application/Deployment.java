@@ -10,10 +10,15 @@ import io.concordcache.benchmarks.application.shop.Shop;
 import io.concordcache.benchmarks.application.shop.ShopMain;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /** The instances and servers of one column, behind a load balancer that checks each page for stale values. Thread-safe. */
@@ -23,16 +28,15 @@ final class Deployment {
 
     private final Testbed testbed;
     private final Column column;
-    private final ClientPlacement placement;
     private final Map<Integer, NodeProcess> servers = new ConcurrentHashMap<>();
     private final Map<Integer, NodeProcess> serving = new ConcurrentHashMap<>();
     private final List<Object> instanceLocks = List.of(new Object(), new Object());
+    private final LongAdder successes = new LongAdder();
 
     /** For each replaced value, when its write was acknowledged. */
     private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
 
-    Deployment(Testbed testbed, Column column, ClientPlacement placement) {
-        this.placement = placement;
+    Deployment(Testbed testbed, Column column) {
         this.testbed = testbed;
         this.column = column;
     }
@@ -42,7 +46,33 @@ final class Deployment {
     }
 
     long packets() throws BenchmarkFailedException, InterruptedException {
-        return testbed.packets(column);
+        return testbed.packets(column.ports());
+    }
+
+    ClusterObserver cluster() {
+        return new ClusterObserver(column);
+    }
+
+    /** Returns a port of each connection between two voters. */
+    Set<Integer> portsBetweenVoters() throws IOException {
+        List<NodeProcess> voters = new ArrayList<>(servers.values());
+        if (column == Column.MEMBER) {
+            voters.addAll(serving.values());
+        }
+        return Testbed.outgoingPorts(voters, column);
+    }
+
+    /** Returns the CPU time of each running process so far, by its title. All columns share the database. */
+    Map<String, Long> cpuNanos() {
+        Map<String, Long> nanos = new LinkedHashMap<>();
+        new TreeMap<>(serving).forEach((number, process) -> nanos.put("instance " + (number + 1), process.cpuNanos()));
+        nanos.put("database", testbed.databaseCpuNanos());
+        new TreeMap<>(servers)
+                .descendingMap()
+                .forEach((number, process) -> nanos.put(
+                        number == ClusterObserver.LEADER ? "leader" : "follower " + (ClusterObserver.LEADER - number),
+                        process.cpuNanos()));
+        return nanos;
     }
 
     void start() throws IOException, BenchmarkFailedException, InterruptedException {
@@ -56,14 +86,15 @@ final class Deployment {
             awaitReady(servers);
         }
         if (column.hasClients()) {
-            ClientPlacement.moveLeadership(column);
+            cluster().moveLeadership();
         }
         for (int number = 0; number < column.instances(); number++) {
-            serving.put(number, testbed.startInstance(column, number, placement));
+            serving.put(number, testbed.startInstance(column, number));
         }
         awaitReady(serving);
         if (column == Column.MEMBER) {
             awaitReady(servers);
+            cluster().moveLeadership();
         }
         if (column == Column.WATCHING) {
             command(0, ShopMain.INSTALL_TRIGGERS);
@@ -71,10 +102,18 @@ final class Deployment {
         }
     }
 
+    /** Ends all processes, so that they take no CPU time from the next column. */
+    void stop() {
+        for (Map<Integer, NodeProcess> processes : List.of(serving, servers)) {
+            processes.values().forEach(NodeProcess::kill);
+            processes.clear();
+        }
+    }
+
     /** Fails if a failover has changed what is measured. */
-    void checkPlacement() throws BenchmarkFailedException {
-        if (column.hasClients()) {
-            placement.check(column);
+    void checkLeader() throws BenchmarkFailedException {
+        if (column.hasCluster()) {
+            var unused = cluster().leader();
         }
     }
 
@@ -112,7 +151,15 @@ final class Deployment {
         if (request.action().writes()) {
             response.values().forEach(value -> replacedNanos.putIfAbsent(value, System.nanoTime()));
         }
+        if (!response.failed()) {
+            successes.increment();
+        }
         return new Samples.Sample(request.action(), response, isStale);
+    }
+
+    /** Returns how many requests have succeeded so far. */
+    long successes() {
+        return successes.sum();
     }
 
     /** Connects a user to one of the running instances. */
@@ -183,7 +230,7 @@ final class Deployment {
             }
             old.ask(ShopMain.SHUT_DOWN, Testbed.TIMEOUT);
             old.close();
-            NodeProcess started = testbed.startInstance(column, number, placement);
+            NodeProcess started = testbed.startInstance(column, number);
             started.awaitResponse(Testbed.TIMEOUT);
             // The readiness check, without which class loading would dominate the latency.
             for (Action action : Traffic.PAGES) {

@@ -38,7 +38,7 @@ enum Fault {
 
     private List<Phases.Task<Deployment>> injections(Column column) {
         // Hanging servers take long to observe, and when an unlock is awaited makes no difference to them.
-        List<Integer> servers = column == Column.UNAWAITED ? List.of() : column.servers();
+        List<Integer> servers = column == Column.AWAITED ? List.of() : column.servers();
         return switch (this) {
             case NONE -> List.of(unused -> {});
             case ONE_SERVER ->

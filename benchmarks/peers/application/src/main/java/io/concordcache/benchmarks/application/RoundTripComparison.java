@@ -4,14 +4,18 @@ import io.concordcache.benchmarks.BenchmarkFailedException;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.Rounds;
+import io.concordcache.benchmarks.ThroughputTrend;
 import io.concordcache.benchmarks.application.shop.Action;
 import io.concordcache.benchmarks.application.shop.Column;
 import io.concordcache.benchmarks.application.shop.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Compares minimal transactions on a network so slow that their time is mostly awaited round trips. */
 final class RoundTripComparison {
@@ -26,28 +30,64 @@ final class RoundTripComparison {
     /** Long enough for an unlock that was not awaited. */
     private static final long PAUSE_MILLIS = 60;
 
+    /** So long that the CPU time of a transaction is a small fraction of it. */
+    private static final Duration COUNTED_ROUND_TRIP = Duration.ofMillis(40);
+
+    /** So short that the warm-up is limited by CPU time. */
+    private static final Duration WARM_UP_ROUND_TRIP = Duration.ofMillis(1);
+
+    private static final Duration WARM_UP_INTERVAL = Duration.ofSeconds(2);
+    private static final int WARM_UP_INTERVALS_PER_ROUND = 4;
+    private static final List<Action> WARM_UP_ACTIONS =
+            List.of(Action.CHECKOUT, FIND.action(), INSERT.action(), UPDATE.action(), VARIANTS.action());
+
+    /** Concord learns from repeated transactions what they write, and which tables no query reads. */
+    private static final Duration REHEARSAL = Duration.ofSeconds(3);
+
+    private static final int CONCURRENT_USERS = 8;
+    private static final int COUNTED_PER_ROUND = 3;
+
+    /** The products from here on are written only by the counted transactions. A row that is written often would leave the near caches. */
+    private static final int FIRST_COUNTED_PRODUCT = 600;
+
     private interface Round {
         double nanos(Deployment deployment) throws Exception;
     }
 
+    private final Testbed testbed;
     private final List<Deployment> deployments;
     private final int rounds;
     private final Map<Column, IdleCpuMeter> cpu = new EnumMap<>(Column.class);
+    private final Set<Column> unsettled = EnumSet.noneOf(Column.class);
     private final List<Figure> figures = new ArrayList<>();
 
-    RoundTripComparison(List<Deployment> deployments, int rounds) {
+    RoundTripComparison(Testbed testbed, List<Deployment> deployments, int rounds) {
+        this.testbed = testbed;
         this.deployments = deployments;
         this.rounds = rounds;
     }
 
+    /** Measures only the round trips of the three basic writes. */
     List<Figure> commits() throws Exception {
-        Phases.concurrently(deployments, this::warmUp);
-        measureCommits();
+        for (Deployment shop : deployments) {
+            testbed.withRoundTrip(WARM_UP_ROUND_TRIP, unused -> warmUp(shop));
+            count("round trips of a checkout", shop, Action.CHECKOUT);
+            count("round trips to lock and update a row", shop, UPDATE.action());
+            count("round trips of an insert into an unqueried table", shop, INSERT.action());
+            if (shop.column().hasClients()) {
+                figures.add(new Figure(
+                        "clients that read from the leader",
+                        shop.column().title(),
+                        (double) shop.cluster().clientsOfLeader(),
+                        Unit.COUNT));
+            }
+            shop.checkLeader();
+        }
         return figures;
     }
 
     List<Figure> all() throws Exception {
-        Phases.concurrently(deployments, this::warmUp);
+        var unused = commits();
         measureRareReads();
         measureCommits();
         for (Fault fault : List.of(Fault.NONE, Fault.ONE_SERVER, Fault.ALL_SERVERS)) {
@@ -56,20 +96,47 @@ final class RoundTripComparison {
         return figures;
     }
 
+    /** Adds the time of a transaction in round trips. Both instances have just read its row, and nothing else is in flight. */
+    private void count(String row, Deployment shop, Action action) throws Exception {
+        long first = FIRST_COUNTED_PRODUCT + (action == Action.CHECKOUT ? 0 : 100);
+        int transactions = COUNTED_PER_ROUND * shop.column().instances();
+        List<Double> roundTrips = new ArrayList<>();
+        testbed.withRoundTrip(WARM_UP_ROUND_TRIP, unused -> {
+            for (int i = 0; i < rounds * transactions; i++) {
+                Request page = new Request(Action.DETAIL, first + i);
+                for (int view = 0; view < 2 * shop.column().instances(); view++) {
+                    find(shop, view, page);
+                }
+            }
+        });
+        Users users = new Users(CONCURRENT_USERS, Duration.ZERO, user -> () -> new Request(action, 10L * user));
+        var unusedToo = users.run(shop, REHEARSAL).samples().checked();
+        testbed.withRoundTrip(COUNTED_ROUND_TRIP, roundTrip -> {
+            long product = first;
+            for (int round = 0; round < rounds; round++) {
+                Samples samples = new Samples();
+                for (int i = 0; i < transactions; i++) {
+                    Thread.sleep(roundTrip.multipliedBy(4).toMillis());
+                    find(shop, i + 1, new Request(Action.FIND_VARIANT, product));
+                    samples.add(shop.send(i, new Request(action, product++)));
+                }
+                roundTrips.add(samples.checked().meanNanos() / (double) roundTrip.toNanos());
+            }
+        });
+        add(new Rounds(roundTrips).figure(row, shop.column().title(), Unit.NUMBER), shop.column());
+    }
+
+    private void add(Figure figure, Column column) {
+        figures.add(figure.unsettledIf(unsettled.contains(column)));
+    }
+
     private void measureCommits() throws Exception {
-        compare("insert into an uncached table", shop -> repeat(shop, INSERT, 3, instance -> pause()));
-        compare("the insert, back to back", shop -> repeat(shop, INSERT, 5, instance -> {}));
-        compare(
-                "lock and update a row that the other instance reads",
-                shop -> repeat(shop, UPDATE, 3, instance -> {
-                    pause();
-                    find(shop, instance + 1, FIND);
-                }));
+        compare("inserts, back to back", shop -> repeat(shop, INSERT, 5, instance -> {}));
         compare("a query and 20 stateless updates", shop -> repeat(shop, BRANDS, 1, instance -> pause()));
         compare("the same, on elements of a cached collection", shop -> repeat(shop, VARIANTS, 1, instance -> pause()));
         compare("eight users update one row, per commit", RoundTripComparison::hotRow);
         for (Deployment shop : deployments) {
-            shop.checkPlacement();
+            shop.checkLeader();
             figures.add(new Figure(
                     "idle CPU time during these writes",
                     shop.column().title(),
@@ -82,13 +149,18 @@ final class RoundTripComparison {
         return cpu.computeIfAbsent(shop.column(), column -> new IdleCpuMeter());
     }
 
-    /** Compiles the code, opens the connections, and lets Concord learn with which statement each transaction ends. */
+    /** Compiles the code and opens the connections. */
     private void warmUp(Deployment shop) throws Exception {
-        for (Action action : List.of(FIND.action(), INSERT.action(), UPDATE.action(), VARIANTS.action())) {
-            Users users = new Users(8, Duration.ZERO, user -> () -> new Request(action, 10L * user));
-            var unused = users.run(shop, Duration.ofSeconds(rounds));
-        }
         var unused = repeat(shop, BRANDS, 1, instance -> {});
+        ThroughputTrend trend = new ThroughputTrend(rounds * WARM_UP_INTERVALS_PER_ROUND);
+        Users users = new Users(CONCURRENT_USERS, Duration.ZERO, user -> {
+            AtomicInteger turn = new AtomicInteger(user);
+            return () -> new Request(WARM_UP_ACTIONS.get(turn.getAndIncrement() % WARM_UP_ACTIONS.size()), 10L * user);
+        });
+        var unusedToo = users.warmUp(shop, trend, WARM_UP_INTERVAL);
+        if (!trend.isSettled()) {
+            unsettled.add(shop.column());
+        }
     }
 
     /** Returns the mean of the instances' medians. */
@@ -107,7 +179,8 @@ final class RoundTripComparison {
     }
 
     private static double hotRow(Deployment shop) throws Exception {
-        Timeline timeline = new Users(8, Duration.ZERO, user -> () -> UPDATE).run(shop, Duration.ofSeconds(1));
+        Timeline timeline =
+                new Users(CONCURRENT_USERS, Duration.ZERO, user -> () -> UPDATE).run(shop, Duration.ofSeconds(1));
         var unused = timeline.samples().checked();
         return timeline.meanIntervalNanos();
     }
@@ -176,10 +249,10 @@ final class RoundTripComparison {
         nanos.forEach((column, values) -> {
             Figure time = new Rounds(values).figure(row, column.title(), Unit.NANOSECONDS);
             if (uncached == null || column == Column.NONE) {
-                figures.add(time);
+                add(time, column);
             } else {
                 double ratio = time.value() / new Rounds(uncached).median();
-                figures.add(new Figure(row, column.title(), ratio, Unit.TIMES, time.caveat()));
+                add(new Figure(row, column.title(), ratio, Unit.TIMES, time.caveat()), column);
             }
         });
     }

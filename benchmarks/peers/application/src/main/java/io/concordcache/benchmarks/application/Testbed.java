@@ -9,15 +9,22 @@ import io.concordcache.benchmarks.application.shop.ShopMain;
 import io.concordcache.benchmarks.concord.ConcordServerSubject;
 import io.concordcache.benchmarks.member.MemberMain;
 import io.concordcache.benchmarks.member.NodeAssignment;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,30 +32,73 @@ import java.util.stream.Stream;
 final class Testbed implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    /** The local port, the remote port and the process in a line of {@code ss}. */
+    private static final Pattern SOCKET = Pattern.compile(":(\\d+) +\\S+:(\\d+) .*pid=(\\d+)");
+
     private final Path scripts = Path.of(System.getProperty("benchmarks.scripts"));
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
     private final List<String> jvmOptions;
+    private final Map<String, String> concordSettings;
+    private final Duration roundTrip;
     private final Path logs;
     private final Path data;
     private final NodeProcess network;
+    private volatile Optional<ProcessHandle> database = Optional.empty();
 
-    Testbed(List<String> jvmOptions, Duration roundTrip, Path logs)
+    /** The settings are Hibernate properties for the instances of Concord's columns. */
+    Testbed(List<String> jvmOptions, Map<String, String> concordSettings, Duration roundTrip, Path logs)
             throws IOException, BenchmarkFailedException, InterruptedException {
         this.jvmOptions = jvmOptions;
+        this.concordSettings = concordSettings;
+        this.roundTrip = roundTrip;
         this.logs = Files.createDirectories(logs);
-        long delayMicros = TimeUnit.MICROSECONDS.convert(roundTrip) / 2;
         network = new NodeProcess(
                 "the network",
-                List.of("python3", scripts.resolve("network.py").toString(), String.valueOf(delayMicros)),
+                List.of("python3", scripts.resolve("network.py").toString(), delayMicros(roundTrip)),
                 logs.resolve("network.log"));
         network.awaitResponse(TIMEOUT);
         data = Files.createTempDirectory("concord-application-");
     }
 
+    private static String delayMicros(Duration roundTrip) {
+        return String.valueOf(TimeUnit.MICROSECONDS.convert(roundTrip) / 2);
+    }
+
+    Duration roundTrip() {
+        return roundTrip;
+    }
+
+    /** Runs a task while a round trip takes another time than usual. */
+    void withRoundTrip(Duration other, Phases.Task<Duration> task) throws Exception {
+        askNetwork("delay " + delayMicros(other));
+        try {
+            task.run(other);
+        } finally {
+            askNetwork("delay " + delayMicros(roundTrip));
+        }
+    }
+
+    private synchronized String askNetwork(String line) throws BenchmarkFailedException, InterruptedException {
+        return network.ask(line, TIMEOUT);
+    }
+
     /** Starts PostgreSQL with a database for each column, and returns its version. */
     String startDatabase(Set<Column> columns) throws IOException, BenchmarkFailedException, InterruptedException {
-        return script("postgresql", columns.stream().map(Column::database).toList())
-                .awaitResponse(TIMEOUT);
+        String[] answer = script(
+                        "postgresql", columns.stream().map(Column::database).toList())
+                .awaitResponse(TIMEOUT)
+                .split(" ", -1);
+        database = ProcessHandle.of(Long.parseLong(answer[0]));
+        return answer[1];
+    }
+
+    /** Returns the CPU time of PostgreSQL's running processes. */
+    long databaseCpuNanos() {
+        return database.stream()
+                .flatMap(parent -> Stream.concat(Stream.of(parent), parent.children()))
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toNanos)
+                .sum();
     }
 
     void startRedis(int port) throws IOException, BenchmarkFailedException, InterruptedException {
@@ -67,8 +117,11 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Starts an instance of the shop without waiting for it. */
-    NodeProcess startInstance(Column column, int number, ClientPlacement placement) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-D" + ShopMain.SERVER + "=" + placement.serverOf(number)));
+    NodeProcess startInstance(Column column, int number) throws IOException {
+        List<String> arguments = new ArrayList<>();
+        if (column.isConcord()) {
+            concordSettings.forEach((name, value) -> arguments.add("-D" + name + "=" + value));
+        }
         if (column == Column.HAZELCAST) {
             arguments.addAll(List.of(System.getProperty("benchmarks.hazelcast").split(" ", -1)));
         }
@@ -90,10 +143,23 @@ final class Testbed implements AutoCloseable {
         return pause;
     }
 
-    /** Returns the packets with data that the nodes of a cache have exchanged so far. */
-    synchronized long packets(Column column) throws BenchmarkFailedException, InterruptedException {
-        return Long.parseLong(
-                network.ask(column.ports().stream().map(String::valueOf).collect(Collectors.joining(" ")), TIMEOUT));
+    /** Returns the packets with data that were sent to or from these ports so far. */
+    long packets(Collection<Integer> ports) throws BenchmarkFailedException, InterruptedException {
+        return Long.parseLong(askNetwork(ports.stream().map(String::valueOf).collect(Collectors.joining(" "))));
+    }
+
+    /** Returns the local ports of the connections that these processes have opened to the nodes of a column. */
+    static Set<Integer> outgoingPorts(List<NodeProcess> owners, Column column) throws IOException {
+        Set<Long> pids = owners.stream().map(NodeProcess::pid).collect(Collectors.toSet());
+        try (BufferedReader sockets = new ProcessBuilder("ss", "-Htnp").start().inputReader(StandardCharsets.UTF_8)) {
+            return sockets.lines()
+                    .map(SOCKET::matcher)
+                    .filter(Matcher::find)
+                    .filter(socket -> column.ports().contains(Integer.valueOf(socket.group(2)))
+                            && pids.contains(Long.valueOf(socket.group(3))))
+                    .map(socket -> Integer.valueOf(socket.group(1)))
+                    .collect(Collectors.toSet());
+        }
     }
 
     private static String name(String role, Column column, int number) {

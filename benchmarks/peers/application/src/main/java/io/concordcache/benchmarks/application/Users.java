@@ -1,5 +1,6 @@
 package io.concordcache.benchmarks.application;
 
+import io.concordcache.benchmarks.ThroughputTrend;
 import io.concordcache.benchmarks.application.shop.Request;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,6 +24,20 @@ import java.util.function.Supplier;
 record Users(int count, Duration thinkTime, IntFunction<Supplier<Request>> requests) {
     Timeline run(Deployment deployment, Duration duration) throws Exception {
         return runDuring(deployment, unused -> Thread.sleep(duration.toMillis()));
+    }
+
+    /** Sends requests until the trend of their throughput ends the warm-up. */
+    Timeline warmUp(Deployment deployment, ThroughputTrend trend, Duration interval) throws Exception {
+        Timeline timeline = runDuring(deployment, unused -> {
+            while (!trend.isOver()) {
+                long before = deployment.successes();
+                long began = System.nanoTime();
+                Thread.sleep(interval.toMillis());
+                trend.add((double) (deployment.successes() - before) * 1e9 / (double) (System.nanoTime() - began));
+            }
+        });
+        System.err.println("        warm-up of " + deployment.column() + ": " + trend);
+        return timeline;
     }
 
     /** Sends requests until the script returns, and then waits for the outstanding responses. */

@@ -31,8 +31,9 @@ final class CacheSettings {
                 concord("concord:local?members=" + ConcordServerSubject.members(node) + "&member="
                         + ConcordServerSubject.id(node.number()) + "&durability=disk&directory="
                         + node.directory().resolve("data"));
-            case CLIENT, UNAWAITED, LEASED, WATCHING ->
-                concord("concord://" + addresses(node).get(Integer.getInteger(ShopMain.SERVER)));
+            // A client learns of the other servers from this one, and then chooses its own.
+            case CLIENT, AWAITED, LEASED, WATCHING ->
+                concord("concord://" + addresses(node).get(node.number()));
             case EHCACHE -> ehcache();
             case HAZELCAST -> hazelcast(node);
             case REDISSON -> redisson(node);

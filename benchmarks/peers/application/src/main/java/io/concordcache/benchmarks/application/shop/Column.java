@@ -13,8 +13,8 @@ public enum Column {
     /** Both instances are members, and a server is the third voter. */
     MEMBER("Concord member"),
     CLIENT("Concord client"),
-    /** Like {@link #CLIENT}, with {@code await-unlock=false}. */
-    UNAWAITED("Concord client, `await-unlock=false`"),
+    /** Like {@link #CLIENT}, with {@code await-unlock=true}. */
+    AWAITED("Concord client, `await-unlock=true`"),
     /** Like {@link #CLIENT}, with {@code on-unavailable=outbox} and {@code outbox-lease=true}. */
     LEASED("Concord client, outbox lease"),
     /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
@@ -37,8 +37,16 @@ public enum Column {
         return this == EHCACHE || this == HAZELCAST || this == REDISSON;
     }
 
+    public boolean isConcord() {
+        return this != NONE && !isPeer();
+    }
+
+    public boolean hasCluster() {
+        return !servers().isEmpty();
+    }
+
     public boolean hasClients() {
-        return this != MEMBER && !servers().isEmpty();
+        return this != MEMBER && hasCluster();
     }
 
     public int instances() {
@@ -49,7 +57,7 @@ public enum Column {
     public List<Integer> servers() {
         return switch (this) {
             case MEMBER -> List.of(2);
-            case CLIENT, UNAWAITED, LEASED, WATCHING -> List.of(0, 1, 2);
+            case CLIENT, AWAITED, LEASED, WATCHING -> List.of(0, 1, 2);
             case NONE, SINGLE, EHCACHE, HAZELCAST, REDISSON -> List.of();
         };
     }

@@ -30,9 +30,6 @@ public final class ShopMain {
     /** The system property that replaces Hibernate's built-in pool with HikariCP, which waits when it is exhausted. */
     public static final String POOL_SIZE = "benchmarks.pool-size";
 
-    /** The system property with the number of the server that a client reads from. It learns of the others from that one. */
-    public static final String SERVER = "benchmarks.server-number";
-
     private ShopMain() {}
 
     /** Takes the {@link Column} and the {@link NodeAssignment}. */
@@ -77,8 +74,8 @@ public final class ShopMain {
         if (column == Column.WATCHING) {
             configuration.setProperty("hibernate.cache.concord.sql-changes", "all");
         }
-        if (column == Column.UNAWAITED) {
-            configuration.setProperty("hibernate.cache.concord.await-unlock", "false");
+        if (column == Column.AWAITED) {
+            configuration.setProperty("hibernate.cache.concord.await-unlock", "true");
         }
         if (column == Column.LEASED) {
             configuration.setProperty("hibernate.cache.concord.on-unavailable", "outbox");
