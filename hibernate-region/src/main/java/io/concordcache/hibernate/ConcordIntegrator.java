@@ -8,6 +8,7 @@ import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.hibernate.event.NestedRefreshListener;
+import io.concordcache.hibernate.event.PlannedWriteListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
@@ -76,6 +77,7 @@ public final class ConcordIntegrator implements Integrator {
         events.prependListeners(EventType.REFRESH, new NestedRefreshListener());
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());
+        events.appendListeners(EventType.FLUSH_ENTITY, new PlannedWriteListener());
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);
         if (hasNaturalIds) {

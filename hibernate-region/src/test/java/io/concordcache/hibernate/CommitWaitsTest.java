@@ -45,11 +45,15 @@ import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a transaction sends its lock and its unlock, and which of them it waits for. */
+/** When a transaction sends its lock and its unlock, and which of them it waits for. Unless a test says otherwise, it sets {@code await-unlock=true}. */
 @WithoutReadTimeout
 @Tag("slow")
 class CommitWaitsTest {
+    private static final String AWAIT_UNLOCK = "hibernate.cache.concord.await-unlock";
+    private static final String UNSET = "unset";
     private static final String SQL = "sql";
     private static final String LOCK = "await SoftLock";
     private static final String UNLOCK = "await SoftUnlock";
@@ -61,6 +65,18 @@ class CommitWaitsTest {
         @Id
         @GeneratedValue(strategy = GenerationType.IDENTITY)
         Long id;
+    }
+
+    @Entity(name = "Purchase")
+    static class Purchase {
+        @Id
+        long id;
+
+        Purchase() {}
+
+        Purchase(long id) {
+            this.id = id;
+        }
     }
 
     public static final class Procedures {
@@ -81,6 +97,7 @@ class CommitWaitsTest {
             command -> CompletableFuture.completedFuture(null);
 
     private volatile Consumer<Command> beforeExecute = command -> {};
+    private long lastInserted = 20;
 
     private final class RecordingStore extends ForwardingStore {
         private final boolean isClustered;
@@ -117,6 +134,8 @@ class CommitWaitsTest {
 
     private SessionFactory open(CacheStore store, Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(more);
+        settings.putIfAbsent(AWAIT_UNLOCK, "true");
+        settings.values().remove(UNSET);
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", new RecordingStore(store));
         settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
@@ -125,7 +144,7 @@ class CommitWaitsTest {
             }
             return sql;
         });
-        SessionFactory factory = database.open(settings, Item.class, LooseItem.class, AuditRow.class);
+        SessionFactory factory = database.open(settings, Item.class, LooseItem.class, AuditRow.class, Purchase.class);
         if (factories.isEmpty()) {
             factory.inTransaction(session -> {
                 LongStream.rangeClosed(1, 20).forEach(id -> session.persist(new Item(id, "old")));
@@ -246,11 +265,103 @@ class CommitWaitsTest {
         }
     }
 
-    @Test
-    void aSettingGivesUpTheWaitForNewState() {
-        SessionFactory factory = open(local, Map.of("hibernate.cache.concord.await-unlock", "false"));
+    @ParameterizedTest
+    @ValueSource(strings = {UNSET, "false"})
+    void byDefaultACommitDoesNotWaitForItsUnlock(String setting) {
+        SessionFactory factory = open(local, Map.of(AWAIT_UNLOCK, setting));
         assertSteps(factory, this::rename, EARLY_LOCK, SQL, LATE_UNLOCK);
         assertThat(selects(factory, () -> name(factory))).isZero();
+    }
+
+    @Test
+    void byDefaultASingleNodeWaitsForItsUnlock() {
+        try (CacheStore single = MemberStore.start(MemberSettings.memory());
+                SessionFactory factory = open(single, Map.of(AWAIT_UNLOCK, UNSET))) {
+            assertSteps(factory, this::rename, SQL, LOCK, UNLOCK);
+        }
+    }
+
+    /** Inserts an uncached and a cached row, updates two rows, and deletes the cached row of the last call. */
+    private void checkOut(Session session) {
+        Item previous = session.find(Item.class, lastInserted);
+        rename(session);
+        session.find(LooseItem.class, 1L).name = newName();
+        session.remove(previous);
+        lastInserted = ids.incrementAndGet();
+        session.persist(new Purchase(ids.incrementAndGet()));
+        session.persist(new Item(lastInserted, "new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "false"})
+    @Tag("each-version")
+    void theLockOfAFlushTravelsWithItsFirstStatement(String usesQueryCache) {
+        SessionFactory factory = open(local, Map.of("hibernate.cache.use_query_cache", usesQueryCache));
+        assertSteps(factory, this::checkOut, EARLY_LOCK, SQL, SQL, SQL, SQL, SQL, UNLOCK);
+        assertThat(selects(factory, () -> name(factory))).isZero();
+        assertThat(factory.getCache().contains(Item.class, lastInserted)).isTrue();
+        assertCurrent(factory);
+    }
+
+    @Test
+    void aLockOfARoleStillFollowsTheStatements() {
+        SessionFactory factory = open();
+        assertSteps(factory, this::checkOut, EARLY_LOCK, SQL, SQL, SQL, SQL, SQL, UNLOCK);
+        assertSteps(
+                factory,
+                session -> {
+                    checkOut(session);
+                    session.createMutationQuery("update Item set name = 'bulk' where id = 2")
+                            .executeUpdate();
+                },
+                SQL,
+                SQL,
+                SQL,
+                SQL,
+                SQL,
+                SQL,
+                LOCK,
+                LATE_UNLOCK);
+    }
+
+    /** The query's auto-flush finds the entities dirty, but has no reason to write them. */
+    private void dirtyCheckAndUndo(Session session) {
+        List<Item> items = List.of(session.find(Item.class, 1L), session.find(Item.class, 2L));
+        items.forEach(item -> item.name += "!");
+        session.createSelectionQuery("from AuditRow", AuditRow.class).list();
+        items.forEach(item -> item.name = item.name.replace("!", ""));
+    }
+
+    @Test
+    @Tag("each-version")
+    void aDirtyCheckAloneSendsNothing() {
+        SessionFactory factory = open();
+        Consumer<Session> renameBoth = session -> {
+            rename(session);
+            session.find(Item.class, 2L).name = newName();
+        };
+        assertSteps(factory, renameBoth, EARLY_LOCK, SQL, SQL, UNLOCK);
+        events.clear();
+        beforeExecute = command -> {
+            throw new StoreUnavailableException("down");
+        };
+
+        factory.inTransaction(this::dirtyCheckAndUndo);
+
+        assertThat(events).isEmpty();
+        assertThat(selects(factory, () -> name(factory))).isZero();
+    }
+
+    @Test
+    void anEntityThatWasOnlyDirtyKeepsItsHits() {
+        SessionFactory factory = open();
+        for (int i = 0; i < 5; i++) {
+            factory.inTransaction(session -> {
+                dirtyCheckAndUndo(session);
+                session.find(Item.class, 3L).name = newName();
+            });
+            assertThat(selects(factory, () -> name(factory))).isZero();
+        }
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class Deployment implements AutoCloseable {
     /** Null unless the releases are mixed. */
     private final PreviousRelease previous;
 
-    private boolean awaitsUnlocks = true;
+    private boolean awaitsUnlocks;
 
     public Deployment(Layout layout) throws IOException, InterruptedException {
         this(layout, UnaryOperator.identity());
@@ -86,9 +86,9 @@ public final class Deployment implements AutoCloseable {
         await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == level));
     }
 
-    /** Sets {@code await-unlock=false} on node 0. */
-    public Deployment withAsyncUnlocks() {
-        awaitsUnlocks = false;
+    /** Sets {@code await-unlock=true} on node 0. */
+    public Deployment withAwaitedUnlocks() {
+        awaitsUnlocks = true;
         return this;
     }
 
@@ -100,8 +100,8 @@ public final class Deployment implements AutoCloseable {
             Map<String, Object> own = new HashMap<>(settings);
             own.put("hibernate.cache.region_prefix", prefix);
             own.put("hibernate.hbm2ddl.auto", node == 0 ? "create-only" : "none");
-            if (node == 0 && !awaitsUnlocks) {
-                own.put("hibernate.cache.concord.await-unlock", "false");
+            if (node == 0 && awaitsUnlocks) {
+                own.put("hibernate.cache.concord.await-unlock", "true");
             }
             if (node == 1 && previous != null) {
                 nodes.add(previous.open(cluster, own, entities));

@@ -14,6 +14,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
@@ -27,8 +28,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -39,6 +42,8 @@ import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +61,17 @@ class ReadWaitsTest {
         @Id
         @GeneratedValue(strategy = GenerationType.IDENTITY)
         Long id;
+    }
+
+    @Entity(name = "Basket")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Basket {
+        @Id
+        long id;
+
+        @ElementCollection
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        Set<String> articles = new HashSet<>();
     }
 
     private final Databases database = new Databases();
@@ -171,9 +187,10 @@ class ReadWaitsTest {
         Map<String, Object> settings = new HashMap<>(more);
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", store);
-        settings.put("hibernate.cache.concord.read-timeout", "1m");
-        factory = closedLater(database.open(settings, VersionedItem.class, Visit.class));
-        execute("insert into VersionedItem (id, version, name) values (1, 0, 'old')");
+        settings.putIfAbsent("hibernate.cache.concord.read-timeout", "1m");
+        factory = closedLater(database.open(settings, VersionedItem.class, Visit.class, Basket.class));
+        execute("merge into VersionedItem (id, version, name) key (id) values (1, 0, 'old'), (2, 0, 'other')");
+        execute("merge into Basket (id) key (id) values (1), (2)");
     }
 
     private void execute(String sql) throws SQLException {
@@ -198,8 +215,9 @@ class ReadWaitsTest {
     }
 
     private void queryItems() {
-        factory.inTransaction(session -> session.createSelectionQuery("from VersionedItem", VersionedItem.class)
-                .list());
+        factory.inTransaction(
+                session -> session.createSelectionQuery("from VersionedItem where id = 1", VersionedItem.class)
+                        .list());
     }
 
     private static long visitsIn(Session session) {
@@ -218,11 +236,15 @@ class ReadWaitsTest {
 
     /** Holds each insert's last unlock, but not that of an early lock which a stalled transaction gives back. */
     private void insertAndHoldUnlocks(int count) {
+        commitAndHoldUnlocks(count, this::insert);
+    }
+
+    private void commitAndHoldUnlocks(int count, Runnable transaction) {
         isHeld = command -> command instanceof Command.SoftUnlock
                 && Stream.of(Thread.currentThread().getStackTrace())
                         .noneMatch(frame -> frame.getMethodName().equals("cancel"));
         for (int i = 0; i < count; i++) {
-            first.runWithoutWait(this::insert);
+            first.runWithoutWait(transaction);
         }
         assertThat(held).hasSize(count);
     }
@@ -394,5 +416,158 @@ class ReadWaitsTest {
         }));
 
         assertThat(first.run(this::visits)).isZero();
+    }
+
+    private void rename() {
+        factory.inTransaction(session -> session.find(VersionedItem.class, 1L).name = "new");
+    }
+
+    private void assertRenamed() {
+        assertThat(name()).isEqualTo("new");
+    }
+
+    private void addArticle() {
+        factory.inTransaction(session -> session.find(Basket.class, 1L).articles.add("tea"));
+    }
+
+    private static void assertArticleAdded(Session session) {
+        assertThat(session.find(Basket.class, 1L).articles).containsExactly("tea");
+    }
+
+    private void readArticles() {
+        factory.inTransaction(ReadWaitsTest::assertArticleAdded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAReadOfAWrittenKeyWaitsForTheUnlock(boolean isOtherThread) throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::rename);
+        User reader = isOtherThread ? second : first;
+
+        reader.runWithoutWait(() -> factory.inTransaction(session -> {
+            session.find(VersionedItem.class, 2L);
+            visitsIn(session);
+        }));
+
+        assertThat(reader.runWithWait(this::assertRenamed)).isZero();
+    }
+
+    @Test
+    void aReadThroughAnotherNodeOfTheJvmWaitsToo() throws Exception {
+        LocalCluster cluster = closedLater(LocalCluster.start(1));
+        ClientSettings settings = ClientSettings.of("concord", cluster.members());
+        open(new HoldingStore(closedLater(ClientStore.connect(settings))));
+        SessionFactory other = factory;
+        open(new HoldingStore(closedLater(ClientStore.connect(settings))), Map.of("hibernate.hbm2ddl.auto", "none"));
+        commitAndHoldUnlocks(1, this::rename);
+
+        factory = other;
+        assertThat(second.runWithWait(this::assertRenamed)).isZero();
+    }
+
+    @Test
+    void aReadStopsWaitingForAnUnlockAtTheReadTimeout() throws SQLException {
+        open(local(), Map.of("hibernate.cache.concord.read-timeout", "10ms"));
+        first.run(this::name);
+        isHeld = Command.SoftUnlock.class::isInstance;
+        first.run(this::rename);
+
+        assertThat(second.run(this::assertRenamed)).isOne();
+    }
+
+    @Test
+    @Tag("each-version")
+    void aCollectionThatIsLoadedAfterTheWaitIsCached() throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::addArticle);
+        second.runWithoutWait(() -> factory.inTransaction(session -> session.find(Basket.class, 2L)));
+        first.runWithoutWait(() -> factory.inTransaction(
+                session -> assertThat(session.find(Basket.class, 2L).articles).isEmpty()));
+
+        assertThat(first.runWithWait(this::readArticles)).isOne();
+        assertThat(first.run(this::readArticles)).isZero();
+    }
+
+    @Test
+    void aQueryOnAChangedTableWaitsSoThatItsResultIsCached() throws SQLException {
+        open(local());
+        Runnable query = () -> factory.inTransaction(session -> assertThat(
+                        session.createSelectionQuery("select name from VersionedItem where id = 1", String.class)
+                                .setCacheable(true)
+                                .getSingleResult())
+                .isEqualTo("new"));
+        commitAndHoldUnlocks(1, this::rename);
+
+        assertThat(first.runWithWait(query)).isOne();
+        assertThat(first.run(query)).isZero();
+    }
+
+    @Test
+    void aSecondWriteOfAKeyWaitsSoThatItsStateIsCached() throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::rename);
+
+        first.runWithWait(() -> factory.inTransaction(
+                session -> session.createSelectionQuery("from VersionedItem where id = 1", VersionedItem.class)
+                        .getSingleResult()
+                        .name = "newer"));
+
+        assertThat(first.run(() -> assertThat(name()).isEqualTo("newer"))).isZero();
+    }
+
+    /** The snapshot at a level that Concord does not detect lacks the second article, so the store must refuse its load. */
+    @Test
+    void aTimestampDoesNotAdvanceAfterTheFirstStatement() throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::addArticle);
+
+        first.run(() -> factory.inTransaction(session -> {
+            Connection unobserved = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session);
+            assertThatNoException()
+                    .isThrownBy(() -> unobserved.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE));
+            session.createSelectionQuery("from Visit", Visit.class).list();
+            release.complete(null);
+            second.run(() -> factory.inTransaction(
+                    other -> other.find(Basket.class, 1L).articles.add("milk")));
+            assertArticleAdded(session);
+        }));
+
+        first.run(() -> factory.inTransaction(
+                session -> assertThat(session.find(Basket.class, 1L).articles).hasSize(2)));
+    }
+
+    @Test
+    void aboveReadCommittedATransactionWaitsForItsThreadsUnlocksAtItsStart() throws SQLException {
+        open(local(), Map.of("hibernate.connection.isolation", "REPEATABLE_READ"));
+        commitAndHoldUnlocks(1, this::rename);
+        second.runWithoutWait(() -> factory.inTransaction(session -> {}));
+        first.runWithWait(() -> factory.inTransaction(session -> {}));
+    }
+
+    @Test
+    void inJtaATransactionWaitsForItsThreadsUnlocksAtItsStart() throws SQLException {
+        CacheStore store = local();
+        open(store);
+        SessionFactory plain = factory;
+        open(
+                store,
+                Map.of(
+                        "hibernate.hbm2ddl.auto", "none",
+                        "hibernate.transaction.coordinator_class", "jta",
+                        "hibernate.transaction.jta.platform", "JBossTS",
+                        "hibernate.connection.provider_class", new Jta.Connections(database.url())));
+        SessionFactory jta = factory;
+        factory = plain;
+        commitAndHoldUnlocks(1, this::rename);
+
+        first.runWithWait(() -> jta.inTransaction(session -> {}));
+    }
+
+    @Test
+    void withAwaitUnlockTheNextTransactionWaitsAtItsStartForAnUnlockWithoutState() throws SQLException {
+        open(local(), Map.of("hibernate.cache.concord.await-unlock", "true"));
+        commitAndHoldUnlocks(1, this::addArticle);
+        first.runWithWait(() -> factory.inTransaction(session -> {}));
     }
 }

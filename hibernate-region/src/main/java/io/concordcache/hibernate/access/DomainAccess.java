@@ -88,6 +88,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return known;
     }
 
+    @Override
     public final RoleHandle handle() {
         return invalidator().handle();
     }
@@ -391,7 +392,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     public final void lock(SharedSessionContractImplementor session, Object key) {
+        beforeLock(session, key);
         invalidator().lock(session, (RegionKey) key);
+    }
+
+    private void beforeLock(SharedSessionContractImplementor session, Object key) {
+        if (role.kind() != Role.Kind.COLLECTION) {
+            TransactionSync.of(session).unlockWaits().beforeWrite(handle(), bytes(key));
+        }
     }
 
     /** Locks the key of a new row, which no tenant has cached. */
@@ -401,6 +409,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && isCacheable(key)
                 && invalidator().isReachable((RegionKey) key)
                 && !transaction.isRootTenant()) {
+            beforeLock(session, key);
             transaction.locks().lock(handle(), bytes(key));
         }
     }

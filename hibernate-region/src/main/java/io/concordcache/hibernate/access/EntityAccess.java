@@ -11,6 +11,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
@@ -19,6 +20,7 @@ import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
@@ -26,6 +28,7 @@ import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.cache.spi.entry.StructuredCacheEntry;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -210,6 +213,26 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     public void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
         if (isComplete(entry(key, value)) && !isBypassedBy(session, persister(key))) {
             super.recordRefresh(session, key, value);
+        }
+    }
+
+    /** Passes on the key that the entity's statement in the next flush is expected to lock, if any. */
+    public void planLock(
+            SharedSessionContractImplementor session, EntityEntry entry, BiConsumer<RoleHandle, Bytes> keys) {
+        EntityPersister entity = entry.getPersister();
+        boolean isLocked = entity.canWriteToCache()
+                && (entry.isExistsInDatabase()
+                        || (cachesWrites()
+                                && !entity.isCacheInvalidationRequired()
+                                && !entity.isIdentifierAssignedByInsert()
+                                && session.getCacheMode().isPutEnabled()));
+        if (isLocked) {
+            RegionKey key = context()
+                    .keys()
+                    .ofEntity(entry.getId(), entity, session.getFactory(), session.getTenantIdentifier());
+            if (key.isCacheable()) {
+                keys.accept(handle(), key.bytes());
+            }
         }
     }
 

@@ -9,8 +9,50 @@ import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells who takes a session's connection. Hibernate and Spring are recognized by the calls that precede theirs; anyone else, and any doubtful case, by the stack.
- * Confined to the session's thread.
+ * Tells who takes a session's connection. Confined to the session's thread.
+ *
+ * <p>The cache must know when the application gets the connection, because it may then change rows or the isolation
+ * level unseen. Hibernate, Spring and the application all take it through the same method. The stack tells them apart,
+ * but a stack walk costs more than a cache hit. So this class recognizes Hibernate and Spring by the calls that always
+ * precede theirs, and walks the stack only for anyone else and in any doubt.
+ *
+ * <h2>States</h2>
+ *
+ * <p>{@link Next} is what the last observed call has announced. {@link #find} answers from it, and returns to
+ * {@code UNKNOWN}, where the stack decides. Only {@code BINDING} lasts for several answers, until the statement executes.
+ *
+ * <table>
+ *   <caption>Transitions</caption>
+ *   <tr><th>observed call<th>new state<th>answer of {@code find}
+ *   <tr><td>{@link #beforeSelect}<td>{@code SELECT}<td>{@code NO_STATEMENT}, once a stack has shown that this version
+ *       of Hibernate takes the connection there
+ *   <tr><td>{@link #jdbcPrepareStatementStart}<td>{@code STATEMENT}<td>{@code HIBERNATE}
+ *   <tr><td>{@link #jdbcPrepareStatementEnd} of a loader<td>{@code BINDING}<td>{@code HIBERNATE}
+ *   <tr><td>{@link #onModeQuery} that is not Hibernate's own<td>{@code SPRING_BEGIN}<td>{@code SPRING_BEGIN}, outside a
+ *       transaction, once a stack has shown that Spring prepares connections
+ *   <tr><td>{@link #onConnectedQuery} after a {@code SPRING_BEGIN}<td>{@code SPRING_RESET}<td>{@code NO_STATEMENT}, if
+ *       Spring has completed the transaction
+ *   <tr><td>any other call<td>{@code UNKNOWN}<td>from the stack
+ * </table>
+ *
+ * <p>While Spring's JDBC support borrows the connection, the answer is {@code SPRING_JDBC}, unless Hibernate has
+ * announced a select or a statement.
+ *
+ * <h2>Expected sequences</h2>
+ *
+ * <ul>
+ *   <li>A load by id that misses: {@code onOperation}, {@code beforeSelect}, perhaps {@code find},
+ *       {@code jdbcPrepareStatementStart}, {@code find}, {@code jdbcPrepareStatementEnd}, a {@code find} for an array
+ *       of keys, {@code jdbcExecuteStatementStart}, {@code onOperation}, {@code onModeQuery}.
+ *   <li>A read-only transaction of Spring: {@code onModeQuery}, {@code find}, the application's work,
+ *       {@code transactionCompletion}, {@code onConnectedQuery}, {@code find}.
+ *   <li>{@code doWork}: {@code find} without an announcement.
+ * </ul>
+ *
+ * <p>Hibernate itself also asks for the connection handling mode, once at the end of each operation, which must not
+ * pass for Spring's question. {@link #ownModeQueries} counts these calls: it is 0 in a new session and after a
+ * transaction, and 1 during an operation. After a statement, or while a cursor may be open, their number is unknown,
+ * and the stack decides until the next operation or transaction.
  */
 @SuppressWarnings("serial") // a session does not serialize its listeners
 final class ConnectionUserFinder implements SessionEventListener {

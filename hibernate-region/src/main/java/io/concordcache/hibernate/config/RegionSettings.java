@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockTimeout the time after which a soft lock expires, in case its holder has crashed; loads are rejected for
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
- * @param awaitUnlock false to let a commit return before its new state is cached; true by default
+ * @param awaitUnlock whether a commit returns only when its new state is cached; null by default, for true on a single node and false on a cluster
  * @param readTimeout how long a read waits for a cluster: 1 ms to 1 m, {@link ReadDeadline#ADAPTIVE} (the default), or null for the
  *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
@@ -103,7 +103,7 @@ public record RegionSettings(
         MissingRegion missingRegion,
         LockFailurePolicy onUnavailable,
         Duration lockTimeout,
-        boolean awaitUnlock,
+        @Nullable Boolean awaitUnlock,
         @Nullable Duration readTimeout,
         Duration outboxPoll,
         boolean outboxLease,
@@ -189,7 +189,9 @@ public record RegionSettings(
                 parseEnum(ours, MISSING_REGION, MissingRegion.CREATE),
                 parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
-                parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
+                ours.get(AWAIT_UNLOCK) == null
+                        ? null
+                        : parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseOutboxLease(ours),

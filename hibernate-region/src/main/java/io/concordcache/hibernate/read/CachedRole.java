@@ -3,6 +3,7 @@ package io.concordcache.hibernate.read;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RoleCounters;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.MissReason;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -14,6 +15,8 @@ public interface CachedRole {
     BaseRegion region();
 
     RoleCounters counters();
+
+    RoleHandle handle();
 
     /** Returns whether the session may read the key from the cache now. The entity type is null for other data. */
     default boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {

@@ -50,6 +50,7 @@ public final class DomainReader {
         if (isNaturalId(key) && isSkippedCheck(role, session, key)) {
             return null;
         }
+        TransactionSync.of(session).unlockWaits().beforeLookup(role.handle(), key.bytes());
         boolean isLocal = region.prepareRead(key.bytes());
         Object value = isLocal ? role.lookUp(session, key.bytes(), true) : readRemote(role, session, key);
         if (value instanceof MissReason reason) {
@@ -64,6 +65,7 @@ public final class DomainReader {
             role.counters().miss(refusal);
             return null;
         }
+        TransactionSync.of(session).unlockWaits().onHit();
         if (isNaturalId(key) && region.context().isTrial() && Callers.isNaturalIdOffer()) {
             return value; // not counted, because the trial itself causes most of these checks
         }

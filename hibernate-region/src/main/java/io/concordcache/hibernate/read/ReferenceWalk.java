@@ -315,6 +315,7 @@ final class ReferenceWalk {
 
     private void visit(Target target) {
         BaseRegion region = target.role.region();
+        TransactionSync.of(session).unlockWaits().beforeLookup(target.role.handle(), target.key);
         region.writer().awaitPending(target.key);
         if (expand(target)) {
             return;

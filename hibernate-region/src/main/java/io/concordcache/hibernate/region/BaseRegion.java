@@ -9,6 +9,7 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
+import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
@@ -332,6 +333,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
 
     /** Returns whether a value is cached. Has no read deadline, because an application may evict only what it finds. */
     public final boolean contains(Bytes key, long tag) {
+        UnlockIndex.awaitFill(slot(key));
         writer().awaitPending(key, BestEffort::await);
         boolean isCached = reader().contains(key, tag);
         if (!isCached) {
@@ -402,6 +404,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     @Override
     public final long getElementCountInMemory() {
         Long count = store().read(this, () -> {
+            UnlockIndex.awaitFills(cacheId());
             writer().awaitAllPending();
             return store().store().size(cacheId());
         });

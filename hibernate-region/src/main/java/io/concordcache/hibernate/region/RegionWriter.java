@@ -165,7 +165,7 @@ public final class RegionWriter {
     private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
         return new Command.PutFromLoad(
                 region.slot(key),
-                transaction.loadTimestamp(),
+                transaction.getCachingTimestamp(),
                 value,
                 store.clearer().hasPrefixLocks() ? rowVersion : Command.PutFromLoad.NO_VERSION);
     }

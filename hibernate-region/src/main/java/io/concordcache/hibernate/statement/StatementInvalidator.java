@@ -50,6 +50,7 @@ public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
     private final OwnEntryLocker ownEntries;
     private final RowSelector selector;
+    private final StatementUnlockWaits unlockWaits;
     private final Consumer<Readers> lateViews = this::clearLateViews;
     private volatile @Nullable KnownCascades cascades;
 
@@ -59,10 +60,12 @@ public final class StatementInvalidator implements StatementListener {
         this.context = context;
         ownEntries = new OwnEntryLocker(context);
         selector = new RowSelector(context::database);
+        unlockWaits = new StatementUnlockWaits(context);
     }
 
     @Override
     public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
+        unlockWaits.beforeMutation(session, mutation);
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Role writer = mutation.target() instanceof EntityPersister entity
                     ? new Role(Role.Kind.ENTITY, entity.getRootEntityName())
@@ -146,7 +149,7 @@ public final class StatementInvalidator implements StatementListener {
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
         context.checkTenant(execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
-        transaction.view().awaitUnlocksOfSpaces();
+        long timestamp = unlockWaits.beforeQuery(execution, query);
         BooleanSupplier mayUseSession =
                 () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query);
         context.database().lookForUnmappedSources(query.getSqlString(), execution.getSession(), mayUseSession);
@@ -156,7 +159,7 @@ public final class StatementInvalidator implements StatementListener {
         }
         Runnable endOrigin =
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
-        Runnable endReads = transaction.reads().beginQuery(query);
+        Runnable endReads = transaction.reads().beginQuery(query, timestamp);
         transaction.connection().setQueryDue(true);
         return () -> {
             endOrigin.run();

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.store;
 
+import io.concordcache.raft.core.Bytes;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -17,6 +19,23 @@ public final class CommitPredictor {
     /** Only the shapes with which a transaction has committed. */
     private final Map<Long, Integer> credits = new ConcurrentHashMap<>();
 
+    /** For the shapes of planned flushes: the query spaces of the last commit. */
+    private final Map<Long, Set<Bytes>> spaces = new ConcurrentHashMap<>();
+
+    public Set<Bytes> spacesOf(long shape) {
+        return spaces.getOrDefault(shape, Set.of());
+    }
+
+    /** Records a commit that has locked these query spaces. It counts as a wrong prediction if the last one locked others. */
+    public void recordCommit(long shape, Set<Bytes> locked) {
+        Set<Bytes> before = spaces.put(shape, locked);
+        if (before == null || before.equals(locked)) {
+            recordCommit(shape);
+        } else {
+            recordOther(shape);
+        }
+    }
+
     public boolean predictsCommit(long shape) {
         return credits.getOrDefault(shape, 0) > 0;
     }
@@ -24,6 +43,7 @@ public final class CommitPredictor {
     public void recordCommit(long shape) {
         if (credits.size() > MAX_SHAPES) {
             credits.clear();
+            spaces.clear();
         }
         credits.merge(shape, 1, (credit, one) -> Math.min(MAX_CREDIT, credit + one));
     }

@@ -19,10 +19,12 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.slf4j.Logger;
 
@@ -108,7 +110,11 @@ public final class LockClient {
 
     /** Releases a soft lock under which nothing was committed, without waiting. */
     public void cancel(LockId id, List<Slot> marks) {
-        pending.add(release(new Command.SoftUnlock(id, List.of(), marks), deadline(), Set.of()));
+        pending.add(
+                release(new Command.SoftUnlock(id, List.of(), marks), deadline(), Set.of()),
+                UnlockIndex.Wait.AT_START,
+                UnlockScope.EMPTY,
+                List.of());
     }
 
     /**
@@ -156,13 +162,33 @@ public final class LockClient {
      *
      * @param versions the lowest row version that the store should accept from a load
      * @param roles are cleared if the store has lost the lock, because others may then have cached the old state
+     * @param scope is called at once or never
      */
     public record Unlock(
-            LockId id, List<WrittenValue> written, Map<Slot, Long> versions, List<Slot> marks, Set<RoleHandle> roles) {}
+            LockId id,
+            List<WrittenValue> written,
+            Map<Slot, Long> versions,
+            List<Slot> marks,
+            Set<RoleHandle> roles,
+            Supplier<UnlockScope> scope) {
+        /** Creates an unlock that may concern all keys of its roles. */
+        public Unlock(
+                LockId id,
+                List<WrittenValue> written,
+                Map<Slot, Long> versions,
+                List<Slot> marks,
+                Set<RoleHandle> roles) {
+            this(id, written, versions, marks, roles, () -> UnlockScope.ofRoles(roles, marks));
+        }
+
+        private boolean hasOnlySpaces() {
+            return roles.stream().allMatch(role -> role.region().isTimestamps());
+        }
+    }
 
     /** As {@link #unlockAndWait}, but waits only where the settings require it. A locked key is a miss, so a late unlock is safe. */
     public void unlock(Unlock unlock) {
-        boolean waits = settings.awaitUnlock() && (!store.isClustered() || !unlock.written.isEmpty());
+        boolean waits = awaitsUnlocks() && (!store.isClustered() || !unlock.written.isEmpty());
         if (waits && !(lease.coversCommits() && store.isClustered())) {
             unlockAndWait(unlock);
             return;
@@ -173,7 +199,21 @@ public final class LockClient {
             var unused = lease.completes(sent, lease::bypassesStore);
             recordWait(unlock, began);
         }
-        pending.add(unlock.roles, sent);
+        if (awaitsUnlocks() || !store.isClustered()) {
+            UnlockIndex.Wait wait =
+                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.AT_START;
+            pending.add(sent, wait, UnlockScope.EMPTY, List.of());
+        } else {
+            pending.add(
+                    sent,
+                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.ON_USE,
+                    unlock.scope.get(),
+                    unlock.written.stream().map(each -> each.fill.slot()).toList());
+        }
+    }
+
+    private boolean awaitsUnlocks() {
+        return Objects.requireNonNullElse(settings.awaitUnlock(), !store.isClustered());
     }
 
     private CompletableFuture<Void> send(Unlock unlock) {

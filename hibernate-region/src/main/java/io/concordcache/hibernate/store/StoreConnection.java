@@ -373,25 +373,14 @@ public final class StoreConnection implements AutoCloseable {
         return timer.schedule(task, delay);
     }
 
-    /** As {@link #now}, but after this thread's pending unlocks, which would make the store reject the transaction's loads. */
-    public long nowAfterOwnUnlocks() {
-        awaitUnlocks(PendingUnlocks.takeOwn());
-        return now();
-    }
-
-    /** Waits for the unlocks of nothing but query spaces, which {@link #nowAfterOwnUnlocks} omits. Returns false if this thread had none. */
-    public boolean awaitOwnUnlocksOfSpaces() {
-        CompletableFuture<?> unlocks = PendingUnlocks.takeOwnOfSpaces();
-        awaitUnlocks(unlocks == null || unlocks.isDone() ? null : unlocks);
-        return unlocks != null;
-    }
-
-    private void awaitUnlocks(@Nullable CompletableFuture<?> unlocks) {
-        if (unlocks != null && deadline == null && settings.readTimeout() != null) {
-            BestEffort.await(unlocks, ReadDeadline.MIN_ADAPTIVE_MILLIS); // they may go to another factory's cluster
-        } else if (unlocks != null) {
-            awaitInTime(unlocks);
+    /** Waits for an unlock within the read deadline. After a timeout, nobody waits for it again. */
+    public void awaitUnlock(UnlockIndex.Entry unlock) {
+        if (deadline == null && settings.readTimeout() != null) {
+            BestEffort.await(unlock.done(), ReadDeadline.MIN_ADAPTIVE_MILLIS); // it may go to another factory's cluster
+        } else {
+            awaitInTime(unlock.done());
         }
+        unlock.remove();
     }
 
     public LoadQueue loads() {

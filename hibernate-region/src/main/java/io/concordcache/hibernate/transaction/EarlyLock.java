@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,7 +20,7 @@ final class EarlyLock {
     private static final Duration MAX_LEAD = Duration.ofMillis(250);
 
     private final StoreConnection store;
-    private final List<LockTarget> keys;
+    private final Set<LockTarget> keys;
     private final List<Slot> marks;
     private final LockId id;
     private final long generation;
@@ -31,7 +32,7 @@ final class EarlyLock {
     /** Sends the lock. The request has only keys, of open regions. */
     EarlyLock(StoreConnection store, LockRequest request, long timeoutMillis) {
         this.store = store;
-        keys = List.copyOf(request.keys());
+        keys = Set.copyOf(request.keys());
         marks = request.marks();
         id = store.newLockId();
         generation = store.generation();
@@ -48,6 +49,11 @@ final class EarlyLock {
 
     LockId id() {
         return id;
+    }
+
+    /** Returns the query spaces, which may be more than the transaction has changed. */
+    List<Slot> marks() {
+        return marks;
     }
 
     /** Returns true if the caller now owns the lock, and false if that has been released. */
@@ -79,7 +85,7 @@ final class EarlyLock {
     boolean satisfies(LockRequest needed, BooleanSupplier givesUp) {
         try {
             return needed.hasOnlyKeys()
-                    && needed.keys().equals(keys)
+                    && keys.containsAll(needed.keys())
                     && store.lease().await(outcomes, givesUp).held()
                     && generation == store.generation();
         } catch (RequestRejectedException e) {

@@ -7,11 +7,13 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.UnlockScope;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +47,19 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
             }
         }
         return marks;
+    }
+
+    /** Returns what the unlock of this request releases, if it caches these values. */
+    UnlockScope scopeOfUnlock(List<LockClient.WrittenValue> written) {
+        Set<Slot> released = new HashSet<>();
+        written.forEach(each -> released.add(each.fill().slot()));
+        Set<RoleHandle> unfilled = new HashSet<>(roleLocks.keySet());
+        for (LockTarget key : keys) {
+            if (key.region().isOpen() && released.add(key.slot())) {
+                unfilled.add(key.role());
+            }
+        }
+        return new UnlockScope(released, UnlockScope.namesOf(roleLocks.keySet()), UnlockScope.namesOf(unfilled));
     }
 
     /** Splits the keys. The last request has the rest. */

@@ -5,7 +5,7 @@ import io.concordcache.hibernate.store.CommitPredictor;
 /** The sequence of roles and query spaces in which a transaction has locked keys, for the {@link CommitPredictor}. Confined to the session's thread. */
 final class LockShape {
     /** A larger transaction gains little from an early lock. */
-    private static final int MAX_KEYS = 200;
+    static final int MAX_KEYS = 200;
 
     private final CommitPredictor predictor;
     private long hash;
@@ -25,6 +25,10 @@ final class LockShape {
         keys++;
         hash = hash * 1_000_003
                 + (key.region().isTimestamps() ? key.key() : key.role().prefix()).hashCode();
+    }
+
+    long hash() {
+        return hash;
     }
 
     /** Returns whether the keys should be locked while the statement runs. */

@@ -5,10 +5,10 @@ import io.concordcache.hibernate.compat.ConnectionUser;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.hibernate.store.PendingUnlocks;
 import io.concordcache.hibernate.store.RecentLoads;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.jdbc.ProbePoint;
@@ -49,11 +49,9 @@ public final class ReadView {
     /** When Spring seemed to take the connection. If no transaction follows, it was the application, which may have a snapshot since. */
     private long preparedAt = Long.MAX_VALUE;
 
-    /** When a query had last waited for unlocks, or 0. */
-    private long afterUnlocks;
-
     private long beganMillis;
     private boolean mayHaveSnapshot;
+    private boolean hasHit;
     private boolean hasQueried;
     private boolean hasReadPlainly;
 
@@ -105,26 +103,34 @@ public final class ReadView {
     }
 
     /** Returns the timestamp of a transaction that begins now, and may continue an implicit one. */
-    long startTimestamp() {
+    long startTimestamp(UnlockWaits waits) {
         if (isImplicit && isolation.mayHaveSnapshot()) {
             return horizon;
         }
-        if (PendingUnlocks.hasOwnOfSpaces() && !isolation.isCertainlyReadCommitted()) {
-            store.awaitOwnUnlocksOfSpaces();
-        }
-        return store.nowAfterOwnUnlocks();
+        return waits.startTimestamp(UnlockIndex.isEmpty() || (!isImplicit && isolation.isCertainlyReadCommitted()));
     }
 
-    /** Waits for the thread's unlocks of query spaces, which would outdate cached results. A timestamp from before the first statement holds at any isolation level. */
-    public void awaitUnlocksOfSpaces() {
-        if (!mayHaveSnapshot && store.awaitOwnUnlocksOfSpaces()) {
-            afterUnlocks = store.now();
-        }
+    /** Returns whether nobody can have used the connection yet. A timestamp from now then holds at any isolation level. */
+    boolean precedesStatements() {
+        return !mayHaveSnapshot
+                && preparedAt == Long.MAX_VALUE
+                && !SessionInternals.usesJta(session)
+                && !ConnectionObserver.isProvided(session);
     }
 
-    /** Returns a timestamp after those unlocks if a query shows all commits before it, and otherwise 0. */
-    long queryTimestamp() {
-        return afterUnlocks != Stamp.ZERO && isolation.isCertainlyReadCommitted() ? afterUnlocks : Stamp.ZERO;
+    /** Returns whether the transaction may have taken something from the cache. */
+    public boolean hasHit() {
+        return hasHit;
+    }
+
+    /** Only for a transaction that has read nothing yet. */
+    void advanceStart(long timestamp) {
+        horizon = Math.max(horizon, timestamp);
+    }
+
+    /** Returns whether an entry that is cached from now on would be too new for the transaction. */
+    boolean hidesLaterCommits() {
+        return (hasHit || !precedesStatements()) && rule().hasSnapshot();
     }
 
     void onPreparedBySpring() {
@@ -141,6 +147,7 @@ public final class ReadView {
         beganMillis = System.currentTimeMillis();
         // In JTA, others use the transaction's connection unseen.
         mayHaveSnapshot = isImplicit || SessionInternals.usesJta(session) || ConnectionObserver.isProvided(session);
+        hasHit = false;
         hasQueried &= isImplicit;
         hasFixedSnapshot &= isImplicit;
         hasReadPlainly = false;
@@ -422,6 +429,7 @@ public final class ReadView {
 
     /** Returns whether the database would show the state of a current entry that has this version. */
     public boolean shows(long version) {
+        hasHit = true;
         if (version < horizon) {
             return true;
         }

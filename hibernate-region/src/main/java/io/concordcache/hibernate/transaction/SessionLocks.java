@@ -24,7 +24,69 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks what one session changes, and decides when its soft lock is acquired and released. Confined to the session's thread. */
+/**
+ * Tracks what one session changes, and decides when its soft lock is acquired and released. Confined to the session's
+ * thread.
+ *
+ * <h2>The rule</h2>
+ *
+ * <p>The store must have acknowledged a lock on every changed key before the database commits the change. A locked key
+ * has no entry and accepts no load, so a lock that comes early, covers too much or ends late costs only hits. All
+ * states below exist because Hibernate announces a commit only in some kinds of session. This class collects the keys,
+ * query spaces and roles; {@link TransactionLock} talks to the store.
+ *
+ * <h2>States</h2>
+ *
+ * <p>The {@link LockTiming} says what happens to a new key:
+ *
+ * <ul>
+ *   <li>{@code PER_CHANGE}: no transaction is known, so each statement may commit. The key is locked before the
+ *       statement, and released when Hibernate has reported all locked keys as finished.
+ *   <li>{@code DEFERRED}: an ordinary session owns a transaction. The key is only recorded. On a cluster, an
+ *       {@link EarlyLock} may leave with a statement, but nothing relies on it before the commit has claimed it.
+ *   <li>{@code COMMITTING}: the commit has taken the lock. A key that a late callback adds is locked at once.
+ *   <li>{@code SYNCHRONIZED}: a stateless or child session writes in a transaction whose commit it is not told of. The
+ *       key is locked at the {@link CommitBarrier} if that is open, and otherwise at once.
+ * </ul>
+ *
+ * <table>
+ *   <caption>Transitions</caption>
+ *   <tr><th>from<th>event<th>action<th>to
+ *   <tr><td>any<td>{@link #onJoin} of a stateful session<td>releases a lock that is left over<td>{@code DEFERRED}
+ *   <tr><td>{@code DEFERRED}<td>{@link #beforeCompletion}<td>locks everything with one command, makes the conflict
+ *       checks, and locks more if one fails<td>{@code COMMITTING}
+ *   <tr><td>{@code DEFERRED}<td>a statement that commits, such as DDL<td>holds a {@link RepairLock} while it
+ *       runs<td>{@code DEFERRED}
+ *   <tr><td>{@code DEFERRED}, {@code COMMITTING}<td>{@link #complete}, then {@link #onLeave}<td>see
+ *       below<td>{@code PER_CHANGE}
+ *   <tr><td>{@code PER_CHANGE}<td>a change while a transaction is in progress<td>registers a
+ *       synchronization<td>{@code SYNCHRONIZED}
+ *   <tr><td>{@code SYNCHRONIZED}<td>that synchronization's completion<td>{@link #complete}<td>{@code PER_CHANGE}
+ *   <tr><td>{@code PER_CHANGE}<td>the last change or the flush ends<td>{@link #complete}<td>{@code PER_CHANGE}
+ * </table>
+ *
+ * <p>{@link TransactionSync} creates this object at the session's first write. Until then it follows the transitions
+ * between {@code PER_CHANGE}, {@code DEFERRED} and {@code COMMITTING} in a field of its own, and passes that on.
+ *
+ * <p>Independently, the {@link Purpose} moves from {@code READ} to {@code WRITE} with the first statement that changes
+ * cached data, and back at the completion. Only a writer can fail because the store is unavailable. A dirty check does
+ * not make a writer; it only adds to the {@link FlushPlan}.
+ *
+ * <h2>Completion</h2>
+ *
+ * <ul>
+ *   <li>After a commit, the unlock caches the written state. If the store has lost the lock, the roles are cleared.
+ *   <li>After a rollback, the unlock caches nothing. If there was no lock, but a statement may have committed, the keys
+ *       are invalidated.
+ *   <li>After a commit without an answer, the lock is left to expire, because the database may still commit.
+ * </ul>
+ *
+ * <h2>Races</h2>
+ *
+ * <p>Two transactions may lock one key, and their unlocks need not arrive in the order of their commits. The store
+ * then caches neither value. A load that began before an unlock is refused, so a reader cannot restore the old state.
+ * ADR 12 has the argument, and ADR 52 the waits.
+ */
 public final class SessionLocks {
     /** Why the session locks. */
     private enum Purpose {
@@ -87,6 +149,10 @@ public final class SessionLocks {
 
     public SessionRows rows() {
         return rows;
+    }
+
+    FlushPlan plan() {
+        return lock.plan();
     }
 
     /** Returns whether locks are only collected until the commit. */
@@ -165,6 +231,8 @@ public final class SessionLocks {
             limitSize();
             lock.beforeStatement();
             lock.outbox().beforeStatement(spaces, roles);
+        } else if (!lock.plan().isEmpty() && !hasChanged()) {
+            lock.beforeStatement(); // a later statement of the flush may change cached data
         }
     }
 

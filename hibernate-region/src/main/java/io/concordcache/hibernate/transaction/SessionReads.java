@@ -27,6 +27,7 @@ public final class SessionReads {
     /** A statement in progress. */
     public static final class Query {
         private final JdbcOperationQuery statement;
+        private final long timestamp;
         private @Nullable Runnable onEnd;
         private @Nullable Runnable onSuccess;
         private @Nullable ColumnSnapshots snapshots;
@@ -35,8 +36,14 @@ public final class SessionReads {
         private boolean isKeyAmbiguous;
         private boolean hasUsedConnection;
 
-        private Query(JdbcOperationQuery statement) {
+        private Query(JdbcOperationQuery statement, long timestamp) {
             this.statement = statement;
+            this.timestamp = timestamp;
+        }
+
+        /** See {@link UnlockWaits#queryTimestamp}. */
+        long timestamp() {
+            return timestamp;
         }
 
         public JdbcOperationQuery statement() {
@@ -219,9 +226,9 @@ public final class SessionReads {
     }
 
     /** Returns what must run after the statement. */
-    public Runnable beginQuery(JdbcOperationQuery statement) {
+    public Runnable beginQuery(JdbcOperationQuery statement, long timestamp) {
         Query outer = query;
-        Query started = new Query(statement);
+        Query started = new Query(statement, timestamp);
         query = started;
         return () -> {
             query = outer;

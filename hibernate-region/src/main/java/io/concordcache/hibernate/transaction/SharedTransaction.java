@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the per-session state
  */
 public final class SharedTransaction<S> {
-    private final long began;
+    private long began;
     private final long beganNanos = System.nanoTime();
 
     /** Copied on write. A JTA timeout completes a transaction on another thread. */
@@ -45,6 +45,11 @@ public final class SharedTransaction<S> {
 
     long startTimestamp() {
         return began;
+    }
+
+    /** Only for a transaction outside JTA that has read nothing yet. */
+    void advanceStart(long timestamp) {
+        began = Math.max(began, timestamp);
     }
 
     long startNanos() {

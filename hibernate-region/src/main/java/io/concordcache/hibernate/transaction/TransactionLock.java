@@ -7,6 +7,7 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,11 @@ final class TransactionLock {
     private final Precautions precautions;
     private final LockShape shape;
     private final OutboxWriter outbox;
+    private final FlushPlan plan;
     private @Nullable EarlyLock early;
+
+    /** The query spaces of the early lock that the commit has claimed. The unlock restores them, even if they have not changed. */
+    private List<Slot> earlyMarks = List.of();
 
     /** Whether a {@link CommitBarrier} has yet to acquire the lock. */
     private boolean isPostponed;
@@ -84,6 +90,7 @@ final class TransactionLock {
         this.precautions = precautions;
         this.onCoarsened = onCoarsened;
         this.shape = new LockShape(store.locks().predictor());
+        this.plan = new FlushPlan(store.locks().predictor());
     }
 
     /** Records a key that need not be locked before the commit. */
@@ -91,18 +98,31 @@ final class TransactionLock {
         shape.add(key);
     }
 
+    FlushPlan plan() {
+        return plan;
+    }
+
     /**
-     * Sends the lock without waiting, if the commit is likely to follow and to need nothing else. Checks must follow the statements, and a role is too
-     * much to lose to a rollback.
+     * Sends the lock without waiting, if the commit is likely to follow and to need nothing but known keys. Checks must follow the statements, and
+     * a role is too much to lose to a rollback.
      */
     void beforeStatement() {
-        if (store.store().isClustered()
-                && shape.beforeStatement()
+        if (!store.store().isClustered()) {
+            return;
+        }
+        boolean isLast = shape.beforeStatement();
+        LockRequest predicted =
+                !plan.isEmpty() && session.getPersistenceContextInternal().isFlushing()
+                        ? plan.predict(shape.hash(), allLocks.get())
+                        : null;
+        if ((predicted != null || isLast)
                 && early == null
                 && !store.lease().bypassesStore()
                 && store.store().outage() == null) {
-            LockRequest all = allLocks.get();
-            if (all.hasOnlyKeys() && all.regions().stream().allMatch(RegionHandle::isOpen)) {
+            LockRequest all = predicted != null ? predicted : allLocks.get();
+            if (all.hasOnlyKeys()
+                    && !all.keys().isEmpty()
+                    && all.regions().stream().allMatch(RegionHandle::isOpen)) {
                 early = new EarlyLock(store, all, timeoutMillis());
             }
         }
@@ -204,15 +224,23 @@ final class TransactionLock {
     /** Returns what releases the lock that is held now, and caches the written state. */
     Runnable releaseWith(LockedEntries entries) {
         LockRequest all = allLocks.get();
+        List<LockClient.WrittenValue> written = entries.writtenValues();
         LockClient.Unlock unlock = new LockClient.Unlock(
                 Objects.requireNonNull(lock),
-                entries.writtenValues(),
+                written,
                 store.clearer().hasPrefixLocks() ? entries.writtenVersions() : Map.of(),
-                all.marks(),
-                all.roles());
+                withEarlyMarks(all.marks()),
+                all.roles(),
+                () -> all.scopeOfUnlock(written));
         return mayBeLost()
                 ? () -> store.locks().unlockAndWait(unlock)
                 : () -> store.locks().unlock(unlock);
+    }
+
+    private List<Slot> withEarlyMarks(List<Slot> marks) {
+        return marks.containsAll(earlyMarks)
+                ? marks
+                : Stream.concat(marks.stream(), earlyMarks.stream()).distinct().toList();
     }
 
     RepairLock repairOf(LockRequest changes) {
@@ -256,8 +284,12 @@ final class TransactionLock {
         }
         boolean isFirst = lock == null;
         shape.finish(request.hasOnlyKeys());
+        plan.finish(request);
         EarlyLock sent = early != null && early.claim() ? early : null;
         early = null;
+        if (sent != null) {
+            earlyMarks = sent.marks();
+        }
         LockId id = sent != null ? sent.id() : Objects.requireNonNullElseGet(lock, store::newLockId);
         lock = id;
         if (isFirst) {
@@ -341,6 +373,8 @@ final class TransactionLock {
     /** Completes an unlocked write, and forgets the lock, which the caller has released. */
     void reset() {
         shape.finish(false);
+        plan.reset();
+        earlyMarks = List.of();
         outbox.reset();
         hasTriedPostponed = false;
         hasFailed = false;

@@ -2,9 +2,9 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
-import io.concordcache.hibernate.store.PendingUnlocks;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import java.util.List;
@@ -25,6 +25,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private final SessionReads reads;
     private final StoreConnection store;
     private final SessionConnection connection;
+    private final UnlockWaits unlockWaits;
     private SharedTransaction<SessionLocks> own;
     private @Nullable StaleKeys evictedByRollback;
     private @Nullable TransactionSync owner;
@@ -44,13 +45,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         this.store = store;
 
         this.jtaTransactions = jtaTransactions;
-        if (PendingUnlocks.hasOwnOfSpaces() && !SessionIsolation.isReadCommittedByDefault(database)) {
-            store.awaitOwnUnlocksOfSpaces();
-        }
-        own = new SharedTransaction<>(store.nowAfterOwnUnlocks());
+        ReadView view = new ReadView(session, store, database);
+        unlockWaits = new UnlockWaits(store, view, this::shared);
+        own = new SharedTransaction<>(unlockWaits.startTimestamp(
+                UnlockIndex.isEmpty() || SessionIsolation.isReadCommittedByDefault(database)));
         connection = new SessionConnection(
                 session,
-                new ReadView(session, store, database),
+                view,
                 new CommitTracker(session, () -> own, this::failWriters),
                 () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
@@ -84,6 +85,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     public ReadView view() {
         return connection().view();
+    }
+
+    public UnlockWaits unlockWaits() {
+        return owner().unlockWaits;
     }
 
     /** Evicts a locked key if the current transaction is rolled back. Does nothing unless locks are deferred to the commit. */
@@ -125,10 +130,12 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return shared().startNanos();
     }
 
-    /** Hibernate stores this with the result of the running query. */
+    /** As {@link #loadTimestamp}, for what the running query loads, if there is one. Hibernate stores this with the query's result. */
     @Override
     public long getCachingTimestamp() {
-        return view().loadTimestamp(Math.max(shared().startTimestamp(), view().queryTimestamp()));
+        SessionReads.Query query = reads.query();
+        return view().loadTimestamp(
+                        Math.max(shared().startTimestamp(), query == null ? Stamp.ZERO : query.timestamp()));
     }
 
     /** Returns the timestamp before which all statements of the transaction show all commits. */
@@ -158,6 +165,11 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return locks;
     }
 
+    /** Returns null unless the next flush may lock early. */
+    public @Nullable FlushPlan flushPlan() {
+        return timing == LockTiming.DEFERRED && store.store().isClustered() ? locks().plan() : null;
+    }
+
     public LoadOrigin origin() {
         return origin;
     }
@@ -177,7 +189,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             timing = LockTiming.DEFERRED;
         }
         connection.barrier().onJoin();
-        own = jtaTransactions.join(session, connection.view()::startTimestamp);
+        own = jtaTransactions.join(session, () -> connection.view().startTimestamp(unlockWaits));
         connection.commits().onJoin();
         connection.view().onJoin(own.startTimestamp());
     }

@@ -78,7 +78,7 @@ class InterleavedIT {
         Layout layout = setup.layout();
         try (Deployment deployment = new Deployment(layout)) {
             if (layout == Layout.CLIENTS) {
-                deployment.withAsyncUnlocks();
+                deployment.withAwaitedUnlocks();
             }
             assertAll(InterleavedModel.selected(all.indexOf(setup), all.size())
                     .filter(model -> !layout.isBeside040() || !WRONG_IN_0_4_0.contains(model))

@@ -42,7 +42,7 @@ class InterleavedTest {
     @Test
     void onClients() throws Exception {
         EarlyLocks early = new EarlyLocks();
-        try (Deployment deployment = new Deployment(Layout.CLIENTS, early::countOn).withAsyncUnlocks()) {
+        try (Deployment deployment = new Deployment(Layout.CLIENTS, early::countOn).withAwaitedUnlocks()) {
             for (InterleavedModel model : List.of(InterleavedModel.UNVERSIONED, InterleavedModel.TWO_OWNING_SIDES)) {
                 Interleavings.assertNoDifference(deployment, Interleavings.h2(), model, Mode.BATCHES, ROUNDS);
             }

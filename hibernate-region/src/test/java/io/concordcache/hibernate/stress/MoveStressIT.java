@@ -41,7 +41,7 @@ class MoveStressIT {
     @EnumSource(names = {"CLIENTS", "MIXED_RELEASES"})
     void noCollectionIsStale(Layout layout) throws Exception {
         EarlyLocks early = new EarlyLocks();
-        try (Deployment deployment = new Deployment(layout, early::countOn).withAsyncUnlocks();
+        try (Deployment deployment = new Deployment(layout, early::countOn).withAwaitedUnlocks();
                 MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
             assertThat(workload.findStaleCollection(seed, ROUNDS)).isEmpty();
 
