@@ -274,6 +274,28 @@ class CommitWaitsTest {
     }
 
     @Test
+    void aCommitThatMayHaveOutlastedARestartWaitsForItsUnlock() {
+        SessionFactory factory = open(local, Map.of(AWAIT_UNLOCK, UNSET));
+        factory.inTransaction(session -> {
+            rename(session);
+            session.unwrap(SharedSessionContractImplementor.class)
+                    .getTransactionCoordinator()
+                    .getLocalSynchronizations()
+                    .registerSynchronization(new Synchronization() {
+                        @Override
+                        public void beforeCompletion() {
+                            long locked = System.nanoTime();
+                            await().until(() -> System.nanoTime() - locked > 1_001_000_000);
+                        }
+
+                        @Override
+                        public void afterCompletion(int status) {}
+                    });
+        });
+        assertThat(events).endsWith(UNLOCK);
+    }
+
+    @Test
     void byDefaultASingleNodeWaitsForItsUnlock() {
         try (CacheStore single = MemberStore.start(MemberSettings.memory());
                 SessionFactory factory = open(single, Map.of(AWAIT_UNLOCK, UNSET))) {

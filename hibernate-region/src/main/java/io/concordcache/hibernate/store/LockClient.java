@@ -32,6 +32,9 @@ import org.slf4j.Logger;
 public final class LockClient {
     private static final Logger LOG = Log.of(LockClient.class);
 
+    /** A store that restarts without a disk loses its locks. After this time that may have happened, and only the unlock's outcome tells. */
+    private static final Duration SHORTEST_RESTART = Duration.ofSeconds(1);
+
     /** What to do when the store has lost a lock, or has been replaced by one with a lower feature level. */
     record Repairs(Consumer<Set<RoleHandle>> clear, Consumer<Set<RoleHandle>> clearLater, Runnable forgetLevel) {}
 
@@ -188,7 +191,14 @@ public final class LockClient {
 
     /** As {@link #unlockAndWait}, but waits only where the settings require it. A locked key is a miss, so a late unlock is safe. */
     public void unlock(Unlock unlock) {
-        boolean waits = awaitsUnlocks() && (!store.isClustered() || !unlock.written.isEmpty());
+        unlock(unlock, Duration.ZERO);
+    }
+
+    /** As {@link #unlock(Unlock)}, for a lock that has been held for this time. */
+    public void unlock(Unlock unlock, Duration held) {
+        boolean isAwaited = Objects.requireNonNullElse(
+                settings.awaitUnlock(), !store.isClustered() || held.compareTo(SHORTEST_RESTART) > 0);
+        boolean waits = isAwaited && (!store.isClustered() || !unlock.written.isEmpty());
         if (waits && !(lease.coversCommits() && store.isClustered())) {
             unlockAndWait(unlock);
             return;
@@ -199,7 +209,7 @@ public final class LockClient {
             var unused = lease.completes(sent, lease::bypassesStore);
             recordWait(unlock, began);
         }
-        if (awaitsUnlocks() || !store.isClustered()) {
+        if (Boolean.TRUE.equals(settings.awaitUnlock()) || !store.isClustered()) {
             UnlockIndex.Wait wait =
                     unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.AT_START;
             pending.add(sent, wait, UnlockScope.EMPTY, List.of());
@@ -210,10 +220,6 @@ public final class LockClient {
                     unlock.scope.get(),
                     unlock.written.stream().map(each -> each.fill.slot()).toList());
         }
-    }
-
-    private boolean awaitsUnlocks() {
-        return Objects.requireNonNullElse(settings.awaitUnlock(), !store.isClustered());
     }
 
     private CompletableFuture<Void> send(Unlock unlock) {

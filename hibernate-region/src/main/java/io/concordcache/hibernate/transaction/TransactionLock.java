@@ -10,6 +10,7 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -232,9 +233,10 @@ final class TransactionLock {
                 withEarlyMarks(all.marks()),
                 all.roles(),
                 () -> all.scopeOfUnlock(written));
+        Duration held = Duration.ofNanos(System.nanoTime() - lockedAtNanos);
         return mayBeLost()
                 ? () -> store.locks().unlockAndWait(unlock)
-                : () -> store.locks().unlock(unlock);
+                : () -> store.locks().unlock(unlock, held);
     }
 
     private List<Slot> withEarlyMarks(List<Slot> marks) {
