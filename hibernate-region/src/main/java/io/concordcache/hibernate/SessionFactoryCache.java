@@ -144,7 +144,7 @@ final class SessionFactoryCache implements RegionContext {
             StoreConnection opened = StoreConnection.open(settings);
             opened.store()
                     .preferLeader(); // a commit waits for its lock, which is quickest if the leader invalidates its
-                                     // holders
+            // holders
             connection.complete(opened);
         } catch (RuntimeException | Error e) {
             connection.completeExceptionally(e);
@@ -306,6 +306,7 @@ final class SessionFactoryCache implements RegionContext {
     private void createQuerySpaces() {
         if (sessionFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps) {
             timestamps.createSpaces();
+            timestamps.startStandingLocks();
         }
     }
 

@@ -10,6 +10,7 @@ public final class SettingNames {
     static final String ON_UNAVAILABLE = "on-unavailable";
     static final String LOCK_TIMEOUT = "lock-timeout";
     static final String AWAIT_UNLOCK = "await-unlock";
+    static final String STANDING_LOCKS = "standing-locks";
     static final String READ_TIMEOUT = "read-timeout";
     static final String OUTBOX_POLL = "outbox-poll";
     static final String OUTBOX_LEASE = "outbox-lease";
@@ -41,6 +42,7 @@ public final class SettingNames {
             ON_UNAVAILABLE,
             LOCK_TIMEOUT,
             AWAIT_UNLOCK,
+            STANDING_LOCKS,
             READ_TIMEOUT,
             OUTBOX_POLL,
             OUTBOX_LEASE,

@@ -166,6 +166,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         Bytes bytes = context().values().write(getName(), tag.get(), value);
         if (bytes != null && (query == null || query.snapshots().isComplete())) {
             context().database().unseenWrites().onCachedQuery(TimestampsRegionImpl.tablesOf(query));
+            if (session.getFactory().getCache().getTimestampsCache().getRegion()
+                    instanceof TimestampsRegionImpl timestamps) {
+                timestamps.onCachedQuery(query);
+            }
             Bytes name = key(key, session);
             BooleanSupplier send = () -> writer().offerResult(
                             name,

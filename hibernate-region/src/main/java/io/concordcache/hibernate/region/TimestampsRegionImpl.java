@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.LinkedHashSet;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimestampsRegionImpl extends BaseRegion implements TimestampsRegion {
     private final RoleCounters lookups;
+    private final StoredSpaceMarkers markers = new StoredSpaceMarkers(this);
 
     /** The absent spaces whose entries are being created, each with the thread that has asked for it. */
     private final Map<Bytes, Thread> recreating = new ConcurrentHashMap<>();
@@ -100,11 +102,32 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
             query.omitResult();
             return;
         }
-        CompletableFuture<?> sent =
+        CompletableFuture<List<Outcome>> sent =
                 store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
         if (sent != null && store().store().isClustered()) {
             recreating.put(space, caller);
             var unused = sent.whenComplete((outcomes, failure) -> recreating.remove(space, caller));
+            Set<String> tables = tablesOf(query);
+            var unusedToo = sent.thenAccept(outcomes -> {
+                if (outcomes.get(0).status() == Outcome.Status.LOCKED) { // perhaps by another node's standing lock
+                    markers.demand(space, Condition.PRESENT);
+                    tables.forEach(table -> markers.demand(KeyCodec.ofQuerySpace(table), Condition.PRESENT));
+                }
+            });
+        }
+    }
+
+    /** Lets commits rely on standing locks, if the settings ask for them. */
+    public void startStandingLocks() {
+        if (context().settings().standingLocks()) {
+            store().standing().attach(this, markers);
+        }
+    }
+
+    /** Keeps standing locks off the spaces of a query whose result is about to be cached. */
+    void onCachedQuery(SessionReads.@Nullable Query query) {
+        if (store().standing().isAttached()) {
+            spacesOf(query).forEach(space -> markers.demand(space, Condition.ANY));
         }
     }
 

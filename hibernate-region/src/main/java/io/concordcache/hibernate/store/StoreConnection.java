@@ -79,6 +79,7 @@ public final class StoreConnection implements AutoCloseable {
     private final RetryTimer timer = new RetryTimer();
     private final LoadQueue loads = new LoadQueue(timer, this::submit);
     private final RecentLoads recentLoads = new RecentLoads();
+    private final StandingLocks standing = new StandingLocks(this);
     private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
@@ -346,6 +347,10 @@ public final class StoreConnection implements AutoCloseable {
         return locks;
     }
 
+    public StandingLocks standing() {
+        return standing;
+    }
+
     public LeaseGate lease() {
         return locks.lease();
     }
@@ -483,6 +488,7 @@ public final class StoreConnection implements AutoCloseable {
     @Override
     public void close() {
         loads.flush();
+        standing.close();
         locks.close();
         outages.close();
         Outbox written = outbox();

@@ -59,6 +59,9 @@ final class TransactionLock {
 
     private final Runnable atBarrier = this::acquirePostponed;
 
+    /** Set while the transaction relies on standing locks, in place of its own {@link #lock}. */
+    private @Nullable StandingClaim claim;
+
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
@@ -123,7 +126,8 @@ final class TransactionLock {
             LockRequest all = predicted != null ? predicted : allLocks.get();
             if (all.hasOnlyKeys()
                     && !all.keys().isEmpty()
-                    && all.regions().stream().allMatch(RegionHandle::isOpen)) {
+                    && all.regions().stream().allMatch(RegionHandle::isOpen)
+                    && !StandingClaim.isAvailable(store, all)) {
                 early = new EarlyLock(store, all, timeoutMillis());
             }
         }
@@ -214,16 +218,28 @@ final class TransactionLock {
 
     /** Returns whether there is a lock or an unlocked write to complete. */
     boolean needsRelease() {
-        return lock != null || unlocked != null;
+        return lock != null || claim != null || unlocked != null;
     }
 
     /** Returns false if no lock was acquired, or it was abandoned. */
     boolean isHeld() {
-        return lock != null && unlocked == null;
+        return (lock != null || claim != null) && unlocked == null;
     }
 
     /** Returns what releases the lock that is held now, and caches the written state. */
     Runnable releaseWith(LockedEntries entries) {
+        StandingClaim claimed = claim;
+        if (claimed == null) {
+            return releaseOwnWith(entries);
+        }
+        Runnable own = lock == null ? () -> {} : releaseOwnWith(entries);
+        return () -> {
+            claimed.release();
+            own.run();
+        };
+    }
+
+    private Runnable releaseOwnWith(LockedEntries entries) {
         LockRequest all = allLocks.get();
         List<LockClient.WrittenValue> written = entries.writtenValues();
         LockClient.Unlock unlock = new LockClient.Unlock(
@@ -250,7 +266,8 @@ final class TransactionLock {
     }
 
     boolean isHalfExpired() {
-        return lock != null && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockedAtNanos) > timeoutMillis() / 2;
+        return (lock != null || claim != null)
+                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockedAtNanos) > timeoutMillis() / 2;
     }
 
     private long timeoutMillis() {
@@ -280,6 +297,24 @@ final class TransactionLock {
      * @return the checks that have failed or could not be made
      */
     List<ConflictCheck> acquireOrProceed(LockRequest request) {
+        StandingClaim earlier = claim;
+        if (earlier != null) {
+            List<ConflictCheck> failed = acquireOwnOrProceed(earlier.addTo(request));
+            earlier.abandon();
+            claim = null;
+            return failed;
+        }
+        claim = needsRelease() ? null : StandingClaim.tryAcquire(store, request);
+        if (claim == null) {
+            return acquireOwnOrProceed(request);
+        }
+        shape.finish(true);
+        plan.finish(request);
+        markFirstRequest();
+        return List.of();
+    }
+
+    private List<ConflictCheck> acquireOwnOrProceed(LockRequest request) {
         if (unlocked != null) {
             proceedUnlocked(request);
             return request.checks();
@@ -312,7 +347,7 @@ final class TransactionLock {
             }
             store.locks().abandon(id); // a pause or a clock jump may have expired the early lock
             lock = null;
-            return acquireOrProceed(request);
+            return acquireOwnOrProceed(request);
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
@@ -393,6 +428,7 @@ final class TransactionLock {
             skipped = Set.of();
         }
         lock = null;
+        claim = null;
         unlocked = null;
     }
 }

@@ -99,6 +99,7 @@ class RegionSettingsTest {
     void switchesHaveTheSyntaxOfTheStoresSettings(String on, String off) {
         assertThat(of("invalidate-only", on).invalidateOnly()).isTrue();
         assertThat(of("await-unlock", off).awaitUnlock()).isFalse();
+        assertThat(of("standing-locks", on).standingLocks()).isTrue();
         assertThat(of("verify", off).verify().isEnabled()).isFalse();
         assertThat(of("read-timeout", off).readTimeout()).isNull();
     }

@@ -1,0 +1,64 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.Bytes;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction's reliance on standing locks, in place of a soft lock of its own (ADR 56). Like that lock, it is not released after an unknown outcome. */
+final class StandingClaim {
+    private final StoreConnection store;
+    private final List<LockTarget> spaces;
+    private final BooleanSupplier end;
+
+    private StandingClaim(StoreConnection store, List<LockTarget> spaces, BooleanSupplier end) {
+        this.store = store;
+        this.spaces = spaces;
+        this.end = end;
+    }
+
+    /** Returns null if the request must be sent. */
+    static @Nullable StandingClaim tryAcquire(StoreConnection store, LockRequest request) {
+        BooleanSupplier end = isEligible(store, request) ? store.standing().claim(keysOf(request)) : null;
+        return end == null ? null : new StandingClaim(store, List.copyOf(request.keys()), end);
+    }
+
+    /** Returns whether {@link #tryAcquire} would succeed now. */
+    static boolean isAvailable(StoreConnection store, LockRequest request) {
+        return isEligible(store, request) && store.standing().cover(keysOf(request));
+    }
+
+    private static boolean isEligible(StoreConnection store, LockRequest request) {
+        return store.standing().isAttached()
+                && request.hasOnlyKeys()
+                && !request.keys().isEmpty()
+                && request.keys().stream().allMatch(key -> key.region().isTimestamps());
+    }
+
+    private static List<Bytes> keysOf(LockRequest request) {
+        return request.keys().stream().map(LockTarget::key).toList();
+    }
+
+    /** Returns a request that also locks the claimed spaces, so that it can {@linkplain #abandon replace} this claim. */
+    LockRequest addTo(LockRequest request) {
+        Set<LockTarget> keys = new LinkedHashSet<>(spaces);
+        keys.addAll(request.keys());
+        return new LockRequest(List.copyOf(keys), request.roleLocks(), request.checks());
+    }
+
+    void abandon() {
+        var unused = end.getAsBoolean();
+    }
+
+    /** Follows the end of the database transaction. Waits for the store only if the standing locks may not have lasted until now. */
+    void release() {
+        if (!end.getAsBoolean()) {
+            new RepairLock(store, new LockRequest(spaces, Map.of(), List.of()), true)
+                    .invalidate(store.lease()::bypassesStore);
+        }
+    }
+}
