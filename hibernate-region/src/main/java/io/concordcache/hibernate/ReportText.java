@@ -27,6 +27,8 @@ final class ReportText {
                 (report.isNeverAsked(role) ? neverAsked : unused).add(role);
             }
         }
+        report.oversizedReads()
+                .forEach(each -> text.append("\nToo large to cache: ").append(each));
         return text.append(names(
                         "Hibernate never asks for these, because of @TenantId or an auto-enabled filter", neverAsked))
                 .append(names("Not looked up so far", unused))

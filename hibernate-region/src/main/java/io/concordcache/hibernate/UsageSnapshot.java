@@ -19,6 +19,7 @@ final class UsageSnapshot {
     private final List<RoleUse> roles;
     private final Map<RoleClears.Key, Long> clears;
     private final Map<List<String>, Map<String, Long>> unverified = new HashMap<>();
+    private final List<String> oversizedReads = new ArrayList<>();
     private final Set<String> neverAsked;
     private final boolean isTrial;
 
@@ -28,6 +29,7 @@ final class UsageSnapshot {
         clears = RoleClears.of(context.store().store()).counts();
         List<RoleUse> uses = new ArrayList<>();
         for (BaseRegion region : regions) {
+            oversizedReads.addAll(region.oversizedReads());
             for (RoleUse use : region.roleUses()) {
                 uses.add(use);
                 if (isTrial) {
@@ -62,6 +64,11 @@ final class UsageSnapshot {
 
     Map<String, Long> unverifiedHits(RoleUse role) {
         return unverified.getOrDefault(keyOf(role), Map.of());
+    }
+
+    /** Returns a sentence for each bound that a read has exceeded. */
+    List<String> oversizedReads() {
+        return oversizedReads;
     }
 
     boolean isNeverAsked(RoleUse role) {

@@ -12,6 +12,12 @@ public enum MissReason {
             "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full. Queries gain only if their tables rarely change."),
     EXPIRED(
             "Entries expired and were needed again. Raise the region's time-to-live. Queries gain only if their tables rarely change."),
+    TOO_LARGE(
+            Threshold.EACH,
+            "A result or collection exceeds limits.value, the region's max-bytes, or the 1,000,000 references of one value. Read it in pages, raise the bound that the report names, or do not cache it."),
+    TOO_MANY_ELEMENTS(
+            Threshold.EACH,
+            "A collection has more elements than their region holds. Raise max-entries of the elements' region, or do not cache the collection."),
     LOCKED(
             Threshold.DOMINANT,
             "Most rows were written while another transaction read them. If that continues, do not cache them."),
@@ -89,6 +95,8 @@ public enum MissReason {
     private enum Threshold {
         /** For a mapping that rules out every hit. */
         ANY,
+        /** For a read so large that one miss is a substantial loss. */
+        EACH,
         SUBSTANTIAL,
         /** For the advice to stop caching, which also gives up the hits. */
         DOMINANT
@@ -136,6 +144,7 @@ public enum MissReason {
         return remedy != null
                 && switch (threshold) {
                     case ANY -> hits == 0;
+                    case EACH -> true;
                     case SUBSTANTIAL -> misses >= MIN_MISSES && share >= 0.1;
                     case DOMINANT -> misses >= MIN_MISSES && share >= 0.5 && misses / 4 >= hits;
                 };

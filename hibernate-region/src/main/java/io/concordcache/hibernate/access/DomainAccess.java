@@ -360,7 +360,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
             return load.replace(trusted, RowVersions.NONE);
         }
-        return verify(session, (RegionKey) key, trusted) && store(load, (RegionKey) key, trusted, version);
+        return verify(session, (RegionKey) key, trusted)
+                && region.limiter().admits(session, bytes(key))
+                && store(load, (RegionKey) key, trusted, version);
     }
 
     /** Compares a load with a sampled hit, if there is one. Returns false if the load must not be stored. */

@@ -37,7 +37,14 @@ record LoadWriter(
             long rowVersion,
             Predicate<Object> replaces,
             Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
-        Bytes state = isMinimal && region.reader().containsLocally(key, tag) ? null : encode(value);
+        if (isMinimal && region.reader().containsLocally(key, tag)) {
+            return false;
+        }
+        if (region.writer().encoder().skips(key, value)) {
+            region.writer().discard(key);
+            return false;
+        }
+        Bytes state = encode(value);
         return state != null
                 && !(isMinimal && region.writer().wasSent(key, state, transaction()))
                 && offer(state, rowVersion, replaces, followUp);
@@ -45,7 +52,11 @@ record LoadWriter(
 
     /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored now. */
     boolean replace(@Nullable Object value, long rowVersion) {
-        Bytes state = value == null || transaction().pending().exist() ? null : encode(value);
+        Bytes state = value == null
+                        || transaction().pending().exist()
+                        || region.writer().encoder().skips(key, value)
+                ? null
+                : encode(value);
         if (state == null
                 || transaction().mayReadOwnChanges()
                 || region.context().freshness().watches(role)) {
@@ -59,21 +70,32 @@ record LoadWriter(
             long rowVersion,
             Predicate<Object> replaces,
             Function<Outcome, @Nullable CompletableFuture<Void>> followUp) {
-        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), replaces, followUp));
+        boolean isSent =
+                send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), replaces, followUp));
+        if (isSent) {
+            region.limiter().onSent(session, key, state);
+        }
+        return isSent;
     }
 
     private boolean send(Bytes state, BooleanSupplier sending) {
         FreshnessGate freshness = region.context().freshness();
         if (freshness.watches(role)) {
-            return freshness.allowsLoad(role, key, session) && transaction().sendAfterCommit(state, sending);
+            return freshness.allowsLoad(role, key, session) && defer(state, sending);
         }
-        return transaction().mayReadOwnChanges()
-                ? transaction().sendAfterCommit(state, sending)
-                : sending.getAsBoolean();
+        return transaction().mayReadOwnChanges() ? defer(state, sending) : sending.getAsBoolean();
+    }
+
+    private boolean defer(Bytes state, BooleanSupplier sending) {
+        boolean isDeferred = transaction().sendAfterCommit(state, sending);
+        if (isDeferred) {
+            transaction().reads().recordDeferred(region, key);
+        }
+        return isDeferred;
     }
 
     private @Nullable Bytes encode(Object value) {
-        return region.context().values().write(region.getName(), tag, value);
+        return region.writer().encoder().encode(key, tag, value);
     }
 
     private TransactionSync transaction() {

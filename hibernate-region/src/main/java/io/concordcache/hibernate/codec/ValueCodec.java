@@ -194,16 +194,29 @@ public final class ValueCodec {
     /** Encodes a value, or returns null if it cannot be stored. Each distinct reason is logged once. */
     public @Nullable Bytes write(String region, long tag, Object value) {
         try {
-            EncodingWriter out = new EncodingWriter(INITIAL_LENGTH).writeLong(tag);
-            write(out, value);
-            return Bytes.wrap(out.toBytes());
+            return write(tag, value);
         } catch (MarshalException e) {
-            if (isNewWarning(region + e.getMessage())) {
-                String hint =
-                        e.isRefusal() ? " (for Hibernate, set " + RegionSettings.PREFIX + "serialization-allow)" : "";
-                LOG.warn("A value of region {} is not cached: {}{}", region, e.getMessage(), hint);
-            }
+            warnNotCached(region, e);
             return null;
+        }
+    }
+
+    /**
+     * Encodes a value.
+     *
+     * @throws MarshalException if it cannot be stored
+     */
+    public Bytes write(long tag, Object value) {
+        EncodingWriter out = new EncodingWriter(INITIAL_LENGTH).writeLong(tag);
+        write(out, value);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    /** Logs each distinct reason once. */
+    public void warnNotCached(String region, MarshalException e) {
+        if (isNewWarning(region + e.getMessage())) {
+            String hint = e.isRefusal() ? " (for Hibernate, set " + RegionSettings.PREFIX + "serialization-allow)" : "";
+            LOG.warn("A value of region {} is not cached: {}{}", region, e.getMessage(), hint);
         }
     }
 

@@ -21,6 +21,7 @@ import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.model.MutationOperationGroup;
 import org.hibernate.sql.model.jdbc.JdbcUpdateMutation;
@@ -194,14 +195,16 @@ public final class ServiceDecorators {
                     if (listener == null) {
                         break;
                     }
-                    Runnable after = listener.beforeStatement(context, statement);
+                    JdbcParameterBindings parameters =
+                            arguments[1] instanceof JdbcParameterBindings bound ? bound : null;
+                    Runnable after = listener.beforeStatement(context, statement, parameters);
                     if (invocation.method().getDeclaringClass() == JdbcSelectExecutor.class) {
                         ConnectionObserver.beforeSelect(statement, context);
                     }
                     Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         ConnectionObserver.onCursorOpened(context.getSession());
-                        listener.onCursorOpened(context, statement);
+                        listener.onCursorOpened(context, statement, parameters);
                     } else {
                         listener.onResult(context, statement, result);
                     }

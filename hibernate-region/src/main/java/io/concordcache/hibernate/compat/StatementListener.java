@@ -4,6 +4,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.jspecify.annotations.Nullable;
 
 /** Is called on the thread that executes a statement. What a method returns runs after the statement, even if that fails. */
@@ -15,7 +16,8 @@ public interface StatementListener {
     void onMutationPlanned(SharedSessionContractImplementor session, Mutation mutation);
 
     /** Precedes a load, or an HQL, criteria or native statement. */
-    Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
+    Runnable beforeStatement(
+            ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters);
 
     /** Precedes a procedure call that declares query spaces, which is described as a native statement. */
     Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call);
@@ -34,7 +36,8 @@ public interface StatementListener {
     void onFailure(SharedSessionContractImplementor session, RuntimeException failure);
 
     /** Follows a query whose rows Hibernate will read later. */
-    void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
+    void onCursorOpened(
+            ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters);
 
     /** Follows a statement that has succeeded, and what {@link #beforeStatement} has returned. */
     default void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {}

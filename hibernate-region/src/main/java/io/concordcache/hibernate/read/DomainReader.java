@@ -112,6 +112,9 @@ public final class DomainReader {
     /** Hibernate checks the natural id of each entity that it loads, only to avoid a put. That is not worth waiting for. */
     private static boolean isSkippedCheck(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
+        if (region.limiter().excludes(session, key.bytes())) {
+            return true;
+        }
         return TransactionSync.of(session).reads().query() != null
                 ? region.writer().isPending(key.bytes()) || !region.reader().isLocal(key.bytes())
                 : !region.reader().isLocal(key.bytes())

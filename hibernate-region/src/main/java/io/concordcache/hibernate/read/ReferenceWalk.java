@@ -86,6 +86,17 @@ final class ReferenceWalk {
     /** The entities whose references have all been followed. Null once a walk from one of them might find more. */
     private @Nullable Set<Bytes> expanded = new HashSet<>();
 
+    /** The last target that was queued, and how many in a row have had its owner and its entity. */
+    private @Nullable Target last;
+
+    private int siblings;
+
+    /** Whether those are more than their region holds. The rest of them is then ignored. */
+    private boolean areSiblingsTooMany;
+
+    /** Whether such a group has added to the statements. */
+    private boolean hasTooManyElements;
+
     private int statements;
 
     /** Whether one of the statements is for an entity or collection that is not mapped as cacheable. */
@@ -146,6 +157,9 @@ final class ReferenceWalk {
 
     /** Returns the reason for refusing the hit, which is the given one unless data that is not cacheable, or the isolation level, has added to its cost. */
     MissReason missReason(MissReason general) {
+        if (hasTooManyElements) {
+            return MissReason.TOO_MANY_ELEMENTS;
+        }
         if (needsUncached) {
             return MissReason.BYPASSED_UNCACHED_ASSOCIATION;
         }
@@ -166,6 +180,9 @@ final class ReferenceWalk {
     }
 
     private void add(Reference reference, @Nullable Target owner) {
+        if (areSiblingsTooMany && isSibling(reference, owner)) {
+            return;
+        }
         Object id = reference.id();
         EntityPersister entity = reference.entity();
         if (id == null
@@ -224,10 +241,36 @@ final class ReferenceWalk {
             if (keepsCost) {
                 collectionCosts.put(target.key, 0);
             }
-            queue.add(target);
+            enqueue(target);
         } else {
             count(1, target.reference, target.owner);
         }
+    }
+
+    /** Gives up on the elements of a collection or result as soon as they are more than their region holds, because a hit needs all but one. */
+    private void enqueue(Target target) {
+        queue.add(target);
+        siblings = isSibling(target.reference, target.owner) ? siblings + 1 : 1;
+        last = target;
+        areSiblingsTooMany =
+                maxStatements <= 1 && target.role.region().limiter().cannotHold(siblings);
+        if (areSiblingsTooMany) {
+            for (int i = 0; i < siblings; i++) {
+                queue.removeLast();
+            }
+            int before = statements;
+            count(2, target.reference, target.owner);
+            hasTooManyElements |= statements > before;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equal targets would be compared along their whole path
+    private boolean isSibling(Reference reference, @Nullable Target owner) {
+        return last != null
+                && last.owner == owner
+                && reference.entity() != null
+                && reference.entity() == last.reference.entity()
+                && reference.fetches() == last.reference.fetches();
     }
 
     private boolean isReadable(Target target) {

@@ -35,7 +35,9 @@ import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.ExtendedStatisticsSupport;
 import org.hibernate.cache.spi.Region;
@@ -48,7 +50,8 @@ import org.slf4j.Logger;
 public class BaseRegion implements Region, RegionHandle, SampledRegion, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(BaseRegion.class);
     /** The open cache with its reader and writer, which are replaced together if the cache is recreated. */
-    private record OpenCache(long cacheId, RegionReader reader, RegionWriter writer, boolean isMember)
+    private record OpenCache(
+            long cacheId, RegionReader reader, RegionWriter writer, LoadLimiter limiter, boolean isMember)
             implements StoreCacheHandle.Resources {
         @Override
         public void close() {
@@ -126,8 +129,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (existing == null) {
             existing = create(request.definition());
         }
-        if (!isOpen() && !existing.definition().equals(request.definition())) {
-            apply(request, existing);
+        CacheDefinition definition = existing.definition();
+        if (!isOpen() && !definition.equals(request.definition())) {
+            definition = apply(request, existing);
         }
         NearBounds copies =
                 configuration.nearEntries() == 0 ? null : new NearBounds(configuration.nearEntries(), UNUSED_MAX_AGE);
@@ -139,19 +143,23 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
         counters.register(store, cacheName, this::roleUses);
         store().clearer().readLevel(existing.id());
+        RegionInspector inspector = new RegionInspector(context, this, RegionBounds.of(definition));
+        RegionWriter writer = new RegionWriter(
+                store(), this, entries, sent, counters, new LoadEncoder(context.values(), this, inspector));
         return new OpenCache(
                 existing.id(),
                 new RegionReader(context, this, entries, maxDecoded, counters),
-                new RegionWriter(store(), this, entries, sent, counters),
+                writer,
+                new LoadLimiter(context, this, inspector, writer),
                 isReplica);
     }
 
-    /** Applies this node's changed settings to an existing region (ADR 16). */
-    private void apply(DefinitionRequest request, CacheInfo existing) {
+    /** Applies this node's changed settings to an existing region (ADR 16), and returns its definition. */
+    private CacheDefinition apply(DefinitionRequest request, CacheInfo existing) {
         CacheStore store = store().store();
         Definitions.Changed changed = request.applyTo(store, existing);
         if (changed == null) {
-            return;
+            return existing.definition();
         }
         CacheDefinition now = changed.now().definition();
         if (!changed.what().isEmpty()) {
@@ -180,6 +188,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
                     context.qualify(name),
                     FeatureLevel.REGION_TTL);
         }
+        return now;
     }
 
     /** Load timestamps were introduced with the same feature level, and a client receives them with any read. */
@@ -260,6 +269,21 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         return opened().writer;
     }
 
+    /** Returns the limiter of large reads. The region must be open. */
+    public final LoadLimiter limiter() {
+        return opened().limiter;
+    }
+
+    /** Describes the reads that are too large for the region, each with its bound. */
+    public final List<String> oversizedReads() {
+        OpenCache from = handle.current();
+        return from == null
+                ? List.of()
+                : Stream.of(from.limiter.finding(), from.writer.encoder().finding())
+                        .flatMap(Optional::stream)
+                        .toList();
+    }
+
     public final RegionCounters counters() {
         return counters;
     }
@@ -309,6 +333,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         }
         if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
+        }
+        if (value == MissReason.ABSENT && from.writer.encoder().wasTooLarge(key)) {
+            return MissReason.TOO_LARGE;
         }
         return write != null && !(value instanceof MissReason) && write.contradicts(value)
                 ? MissReason.OUTDATED

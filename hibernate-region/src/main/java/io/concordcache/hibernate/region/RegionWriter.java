@@ -20,6 +20,7 @@ import io.concordcache.raft.store.RefusedLoadMonitor;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ public final class RegionWriter {
     private final EntryReader reader;
     private final RegionCounters counters;
     private final RefusedLoadMonitor refusals;
+    private final LoadEncoder encoder;
 
     /** Null on a member, and without a near cache. */
     private final @Nullable SentLoadTracker sent;
@@ -52,7 +54,9 @@ public final class RegionWriter {
             RegionHandle region,
             EntryReader reader,
             @Nullable SentLoadTracker sent,
-            RegionCounters counters) {
+            RegionCounters counters,
+            LoadEncoder encoder) {
+        this.encoder = encoder;
         this.counters = counters;
         this.store = store;
         this.region = region;
@@ -61,6 +65,10 @@ public final class RegionWriter {
         this.refusals = new RefusedLoadMonitor(
                 "Region '" + region.getName() + "'",
                 RegionSettings.PREFIX + "replica-lag (Spring Boot: concord.replica-lag)");
+    }
+
+    public LoadEncoder encoder() {
+        return encoder;
     }
 
     /** Sends a command without waiting; local reads of the key wait for it. Returns false if it was dropped. */
@@ -273,6 +281,11 @@ public final class RegionWriter {
                         return DONE;
                     }
                     forgetSent(key);
+                    if (failure != null
+                            && Causes.of(failure) instanceof RequestRejectedException e
+                            && e.reason() == RequestRejectedException.Reason.VALUE_TOO_LARGE) {
+                        encoder.onRejected(key, String.valueOf(e.getMessage()));
+                    }
                     // A query result may also have been meant to replace the entry.
                     return failure != null && StoreFailures.isFull(failure) ? evict(key) : ifRefused.get();
                 })
@@ -285,6 +298,11 @@ public final class RegionWriter {
 
     private Command.Write eviction(Bytes key) {
         return new Command.Write(region.cacheId(), key, Condition.PRESENT, Mutation.EVICT);
+    }
+
+    /** Returns a view of the keys with a write in flight. */
+    Set<Bytes> pendingKeys() {
+        return pending.keySet();
     }
 
     public boolean isPending(Bytes key) {

@@ -43,6 +43,7 @@ import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.jspecify.annotations.Nullable;
 
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
@@ -82,10 +83,11 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
+    public Runnable beforeStatement(
+            ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters) {
         return BulkStatements.isWrite(statement)
                 ? beforeBulkStatement(execution.getSession(), statement, () -> {})
-                : beforeQuery(execution, statement);
+                : beforeQuery(execution, statement, parameters);
     }
 
     @Override
@@ -146,7 +148,8 @@ public final class StatementInvalidator implements StatementListener {
         };
     }
 
-    private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
+    private Runnable beforeQuery(
+            ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters) {
         context.checkTenant(execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         long timestamp = unlockWaits.beforeQuery(execution, query);
@@ -159,7 +162,13 @@ public final class StatementInvalidator implements StatementListener {
         }
         Runnable endOrigin =
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
-        Runnable endReads = transaction.reads().beginQuery(query, timestamp);
+        Runnable endReads = transaction
+                .reads()
+                .beginQuery(
+                        query,
+                        timestamp,
+                        parameters,
+                        execution.getQueryOptions().getLimit());
         transaction.connection().setQueryDue(true);
         return () -> {
             endOrigin.run();
@@ -223,7 +232,11 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
+    public void onCursorOpened(
+            ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters) {
+        TransactionSync.of(execution.getSession())
+                .reads()
+                .onCursorOpened(query, parameters, execution.getQueryOptions().getLimit());
         TransactionSync.of(execution.getSession()).origin().onCursorOpened(GeneratedSelect.shapeOf(query, execution));
     }
 

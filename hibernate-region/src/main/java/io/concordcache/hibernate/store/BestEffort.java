@@ -19,7 +19,8 @@ public final class BestEffort {
         return await(request, TIMEOUT_MILLIS);
     }
 
-    static boolean await(CompletableFuture<?> request, long timeoutMillis) {
+    /** The same with a timeout in milliseconds. */
+    public static boolean await(CompletableFuture<?> request, long timeoutMillis) {
         try {
             var unused = request.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -16,10 +16,20 @@ public final class ColumnSnapshots {
     private final IdentityHashMap<Object, Object> snapshots = new IdentityHashMap<>();
 
     private boolean hasFailed;
+    private boolean isDisabled;
 
     ColumnSnapshots() {}
 
+    /** Saves the copies for a result that will probably not be cached. Its first mutable value then makes it incomplete. */
+    public void disable() {
+        isDisabled = true;
+    }
+
     public void add(Object value, Marshaller marshaller) {
+        if (isDisabled) {
+            hasFailed = true;
+            return;
+        }
         try {
             snapshots.put(value, copyOf(value, marshaller));
         } catch (MarshalException e) {

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Slot;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
@@ -19,6 +20,7 @@ final class DeferredLoads implements Synchronization {
     private static final int OVERHEAD_BYTES = 200;
 
     private final List<Runnable> loads = new ArrayList<>();
+    private final List<Slot> slots = new ArrayList<>();
     private final SessionConnection connection;
     private long bytes;
     private boolean canCommit;
@@ -50,6 +52,18 @@ final class DeferredLoads implements Synchronization {
     boolean add(Bytes value, Runnable send) {
         bytes += value.length() + OVERHEAD_BYTES;
         return bytes <= MAX_BYTES && loads.add(send);
+    }
+
+    /** Records the key of the load that was just added. */
+    void recordSlot(Slot slot) {
+        slots.add(slot);
+    }
+
+    List<Bytes> keysIn(long cacheId) {
+        return slots.stream()
+                .filter(slot -> slot.cacheId() == cacheId)
+                .map(Slot::key)
+                .toList();
     }
 
     @Override

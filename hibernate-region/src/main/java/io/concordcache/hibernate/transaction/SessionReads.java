@@ -4,11 +4,14 @@ import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.MissReason;
 import jakarta.transaction.Status;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -16,7 +19,9 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.query.spi.Limit;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.jspecify.annotations.Nullable;
 
 /** What one session is reading. It holds hints that save round trips, and the loads that wait to be sent. Confined to the session's thread. */
@@ -27,6 +32,11 @@ public final class SessionReads {
     /** A statement in progress. */
     public static final class Query {
         private final JdbcOperationQuery statement;
+        private final @Nullable JdbcParameterBindings parameters;
+        private final @Nullable Limit limit;
+        private @Nullable Map<RegionHandle, Budget> budgets;
+        private @Nullable Object refusedResult;
+        private int loads;
         private final long timestamp;
         private @Nullable Runnable onEnd;
         private @Nullable Runnable onSuccess;
@@ -36,9 +46,53 @@ public final class SessionReads {
         private boolean isKeyAmbiguous;
         private boolean hasUsedConnection;
 
-        private Query(JdbcOperationQuery statement, long timestamp) {
+        private Query(
+                JdbcOperationQuery statement,
+                long timestamp,
+                @Nullable JdbcParameterBindings parameters,
+                @Nullable Limit limit) {
+            this.parameters = parameters;
+            this.limit = limit;
             this.statement = statement;
             this.timestamp = timestamp;
+        }
+
+        /** Returns a hash that recognizes a repetition of this read. */
+        public long fingerprint(@Nullable String tenant) {
+            int values = limit == null ? 0 : Objects.hash(limit.getFirstRow(), limit.getMaxRows());
+            if (parameters != null) {
+                // The bindings have no order.
+                values += parameters.getBindings().stream()
+                        .mapToInt(each -> Arrays.deepHashCode(new Object[] {each.getBindValue()}))
+                        .map(hash -> Integer.rotateLeft(hash * 0x9E3779B9, 15) * 0x85EBCA6B)
+                        .sum();
+            }
+            return ((long) Objects.hash(statement.getSqlString(), tenant) << Integer.SIZE) + values;
+        }
+
+        /** Counts a load for any region, and returns the count, which stops at the maximum. */
+        public int countLoad() {
+            return loads == Integer.MAX_VALUE ? loads : ++loads;
+        }
+
+        public @Nullable Budget budget(RegionHandle region) {
+            return budgets == null ? null : budgets.get(region);
+        }
+
+        public void setBudget(RegionHandle region, Budget budget) {
+            if (budgets == null) {
+                budgets = new HashMap<>();
+            }
+            budgets.put(region, budget);
+        }
+
+        /** Returns the cached result if it is up to date, but was not worth serving. */
+        public @Nullable Object refusedResult() {
+            return refusedResult;
+        }
+
+        public void setRefusedResult(Object result) {
+            refusedResult = result;
         }
 
         /** See {@link UnlockWaits#queryTimestamp}. */
@@ -100,6 +154,9 @@ public final class SessionReads {
         }
     }
 
+    /** What a statement may still send to one region. Its state belongs to the region. */
+    public interface Budget {}
+
     /** A load by id in progress. */
     public record Load(LoadEvent event, LoadEventListener.LoadType type) {}
 
@@ -130,6 +187,7 @@ public final class SessionReads {
     private @Nullable Runnable ifSucceeded;
 
     private @Nullable Query query;
+    private @Nullable Query cursor;
     private @Nullable MultiLoad multiLoad;
     private @Nullable Object persisted;
     private @Nullable Find find;
@@ -167,6 +225,7 @@ public final class SessionReads {
         regions = null;
         persisted = null;
         deferredLoads = null;
+        cursor = null;
         collectionCosts = null;
         walked = null;
         hasRefreshedInFlush = false;
@@ -225,10 +284,27 @@ public final class SessionReads {
         return query;
     }
 
+    /** Returns the statement whose rows Hibernate is reading, or null. The rows of all cursors count for the one that was opened last. */
+    public @Nullable Query source() {
+        if (query != null || cursor == null) {
+            return query;
+        }
+        return session.getPersistenceContextInternal().getLoadContexts().isLoadingFinished() ? null : cursor;
+    }
+
+    public void onCursorOpened(
+            JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters, @Nullable Limit limit) {
+        cursor = new Query(statement, Stamp.ZERO, parameters, limit);
+    }
+
     /** Returns what must run after the statement. */
-    public Runnable beginQuery(JdbcOperationQuery statement, long timestamp) {
+    public Runnable beginQuery(
+            JdbcOperationQuery statement,
+            long timestamp,
+            @Nullable JdbcParameterBindings parameters,
+            @Nullable Limit limit) {
         Query outer = query;
-        Query started = new Query(statement, timestamp);
+        Query started = new Query(statement, timestamp, parameters, limit);
         query = started;
         return () -> {
             query = outer;
@@ -379,6 +455,18 @@ public final class SessionReads {
         return loads.add(value, () -> {
             var unused = send.getAsBoolean();
         });
+    }
+
+    /** Follows a successful {@link TransactionSync#sendAfterCommit} of a load. */
+    public void recordDeferred(RegionHandle region, Bytes key) {
+        if (deferredLoads != null && !deferredLoads.hasEnded()) {
+            deferredLoads.recordSlot(region.slot(key));
+        }
+    }
+
+    /** Returns the keys of the region's loads that wait for the commit. */
+    public List<Bytes> deferredKeys(RegionHandle region) {
+        return deferredLoads == null || deferredLoads.hasEnded() ? List.of() : deferredLoads.keysIn(region.cacheId());
     }
 
     void beforeCompletion() {

@@ -6,6 +6,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the verifier when each statement begins and ends. Thread-safe. */
@@ -29,8 +30,9 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
-        Runnable endNext = next.beforeStatement(execution, statement);
+    public Runnable beforeStatement(
+            ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters) {
+        Runnable endNext = next.beforeStatement(execution, statement, parameters);
         Runnable end = SessionSamples.of(execution.getSession()).begin(statement, execution.getQueryOptions());
         return () -> {
             end.run();
@@ -59,8 +61,9 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
-        next.onCursorOpened(execution, query);
+    public void onCursorOpened(
+            ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters) {
+        next.onCursorOpened(execution, query, parameters);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,6 +76,38 @@ class BoundRemediesTest extends RemedyFixture {
     @Follows(MissReason.EXPIRED)
     void raiseTheTimeToLive(StoreRole node) {
         raise(node, "time-to-live", "1ms", "1h");
+    }
+
+    @Test
+    @Follows(MissReason.TOO_MANY_ELEMENTS)
+    void raiseMaxEntriesOfTheElements() {
+        useOwnStore("memory.max=auto");
+        set("max-entries", "100");
+        deployEmpty(Cart.class, Line.class);
+        insert("Parent(id)", "x", 1, 1);
+        insert("Child(id, parent_id)", "x, 1", 1, 1_500);
+        Runnable read = () ->
+                factory.inTransaction(session -> session.find(Cart.class, 1L).show());
+        assertAdvised(children(), read);
+
+        set("max-entries", "2000");
+        restart();
+
+        assertCured(children(), read);
+    }
+
+    @Test
+    @Follows(MissReason.TOO_LARGE)
+    void raiseTheLimitOfAValue() {
+        useOwnStore("limits.value=100KB");
+        deploy(Document.class);
+        sql("update Parent set text = repeat('x', 150000)");
+        assertAdvised(entity(), this::read);
+
+        useOwnStore("limits.value=1MB");
+        restart();
+
+        assertCured(entity(), this::read);
     }
 
     @ParameterizedTest

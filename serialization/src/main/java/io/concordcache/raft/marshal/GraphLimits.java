@@ -33,7 +33,7 @@ public final class GraphLimits {
     static final int TABLE_FACTOR = 8;
 
     static MarshalException exceeded(String what, long limit) {
-        return new MarshalException("the object graph has " + what + " than the " + limit
+        return MarshalException.tooLarge("the object graph has " + what + " than the " + limit
                 + " allowed in one cache key or value; store it in smaller parts");
     }
 

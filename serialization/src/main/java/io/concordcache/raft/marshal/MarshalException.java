@@ -15,7 +15,8 @@ public final class MarshalException extends RuntimeException {
         /** The class filter rejected a class. */
         REFUSAL,
         OF_OTHER_VERSION,
-        UNREPRESENTABLE
+        UNREPRESENTABLE,
+        TOO_LARGE
     }
 
     private final Kind kind;
@@ -72,6 +73,15 @@ public final class MarshalException extends RuntimeException {
     /** Returns whether this exception was created by {@link #unrepresentable(String, Throwable)}. */
     public boolean isUnrepresentable() {
         return kind == Kind.UNREPRESENTABLE;
+    }
+
+    static MarshalException tooLarge(String message) {
+        return new MarshalException(message, null, Kind.TOO_LARGE);
+    }
+
+    /** Returns whether the object graph has more references or elements than one key or value may have. */
+    public boolean isTooLarge() {
+        return kind == Kind.TOO_LARGE;
     }
 
     /** Makes a name from untrusted bytes safe for a message by truncating it and replacing control characters. */

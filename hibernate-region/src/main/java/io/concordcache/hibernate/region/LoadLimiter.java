@@ -1,0 +1,167 @@
+package io.concordcache.hibernate.region;
+
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.transaction.SessionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a statement from sending more loads to one open region than that holds, by giving it a {@link LoadBudget}. See
+ * docs/adr/0057-reads-that-are-too-large.md. Thread-safe.
+ */
+public final class LoadLimiter {
+    /** Only the loads of a statement beyond this many are counted, so ordinary reads need no budget. */
+    public static final int FREE_LOADS = 1_000;
+
+    private static final int MAX_REMEMBERED = 256;
+
+    private final RegionContext context;
+    private final RegionHandle region;
+    private final RegionInspector inspector;
+    private final RegionWriter writer;
+
+    /** By the statement's fingerprint. A run takes its entry out, and puts it back only if it is still too large. */
+    private final Map<Long, LoadBudget.Overflow> overflows = new ConcurrentHashMap<>();
+
+    private final AtomicLong limitedReads = new AtomicLong();
+    private volatile LoadBudget.@Nullable Overflow lastOverflow;
+
+    LoadLimiter(RegionContext context, RegionHandle region, RegionInspector inspector, RegionWriter writer) {
+        this.context = context;
+        this.region = region;
+        this.inspector = inspector;
+        this.writer = writer;
+    }
+
+    /** Counts a load, and returns false if it is to be skipped. The region then has no entry that the load would have replaced. */
+    public boolean admits(SharedSessionContractImplementor session, Bytes key) {
+        SessionReads reads = TransactionSync.of(session).reads();
+        SessionReads.Query source = reads.source();
+        if (source == null || source.countLoad() <= FREE_LOADS) {
+            return true;
+        }
+        Run run = (Run) source.budget(region);
+        if (run == null) {
+            run = new Run(source.fingerprint(session.getTenantIdentifier()));
+            source.setBudget(region, run);
+        }
+        return run.admits(reads, key);
+    }
+
+    /** Returns whether a load of the key would be skipped now. */
+    public boolean excludes(SharedSessionContractImplementor session, Bytes key) {
+        LoadBudget budget = budgetOf(session);
+        return budget != null && budget.excludes(key);
+    }
+
+    /** Records that a load was sent, or will be after the commit. */
+    public void onSent(SharedSessionContractImplementor session, Bytes key, Bytes value) {
+        LoadBudget budget = budgetOf(session);
+        if (budget != null) {
+            budget.onSent(key, value);
+        }
+    }
+
+    private @Nullable LoadBudget budgetOf(SharedSessionContractImplementor session) {
+        SessionReads.Query source = TransactionSync.of(session).reads().source();
+        return source != null && source.budget(region) instanceof Run run ? run.budget : null;
+    }
+
+    /** Returns whether at least two of so many distinct keys are certain to be absent. Is false up to {@link #FREE_LOADS}. */
+    public boolean cannotHold(int keys) {
+        if (keys <= FREE_LOADS || keys - 2 < inspector.bounds().maxEntries()) {
+            return false;
+        }
+        inspector.refreshLater();
+        return true;
+    }
+
+    /** Describes the statements that were limited, unless the bounds have changed since. */
+    public Optional<String> finding() {
+        LoadBudget.Overflow last = lastOverflow;
+        return last == null || !last.bounds().equals(inspector.bounds())
+                ? Optional.empty()
+                : Optional.of(describe(last) + " (reads so far: " + limitedReads.get() + ")");
+    }
+
+    private String describe(LoadBudget.Overflow overflow) {
+        return "One statement loads more entries than region " + region.getName() + " holds with "
+                + overflow.bounds().describe(overflow.entryBytes())
+                + ", so the rest is not cached. Raise that bound if the rows are read again; otherwise use CacheStoreMode.BYPASS for this read";
+    }
+
+    /** One execution of a statement. Confined to the session's thread. */
+    private final class Run implements SessionReads.Budget {
+        private final long fingerprint;
+        private final LoadBudget budget;
+        private @Nullable CompletableFuture<RegionInspector.@Nullable Contents> listing;
+
+        /** The first load that may start a listing. */
+        private long nextListing;
+
+        private boolean isRemembered;
+
+        Run(long fingerprint) {
+            this.fingerprint = fingerprint;
+            budget = new LoadBudget(inspector.bounds(), overflows.remove(fingerprint));
+        }
+
+        boolean admits(SessionReads reads, Bytes key) {
+            long number = budget.count();
+            if (budget.needsContents()) {
+                fetchContents(reads, number);
+            }
+            if (!budget.excludes(key)) {
+                if (number % FREE_LOADS == 0) {
+                    inspector.checkBounds();
+                    budget.onBounds(inspector.bounds());
+                }
+                return true;
+            }
+            budget.onSkipped();
+            LoadBudget.Overflow overflow = isRemembered ? null : budget.overflow();
+            if (overflow != null) {
+                isRemembered = true;
+                remember(overflow);
+            }
+            return false;
+        }
+
+        private void fetchContents(SessionReads reads, long number) {
+            if (listing == null && number >= nextListing) {
+                // First the writes in flight, so that one which completes meanwhile is in the listing.
+                Set<Bytes> keys = new HashSet<>(writer.pendingKeys());
+                keys.addAll(reads.deferredKeys(region));
+                listing = inspector.list(keys);
+            }
+            if (listing != null && listing.isDone()) {
+                RegionInspector.Contents contents = listing.isCompletedExceptionally() ? null : listing.join();
+                listing = null;
+                if (contents == null) {
+                    nextListing = 2 * number + FREE_LOADS;
+                } else {
+                    budget.onContents(contents.bounds(), contents.keys());
+                }
+            }
+        }
+
+        private void remember(LoadBudget.Overflow overflow) {
+            if (overflows.size() >= MAX_REMEMBERED) {
+                overflows.clear();
+            }
+            overflows.put(fingerprint, overflow);
+            limitedReads.incrementAndGet();
+            lastOverflow = overflow;
+            context.warnOnce(describe(overflow));
+        }
+    }
+}
