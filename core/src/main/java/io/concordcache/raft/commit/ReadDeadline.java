@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -173,6 +174,7 @@ public final class ReadDeadline {
 
         long await(Future<?> response, long nanos) {
             long left = nanos;
+            CountDownLatch done = null;
             while (left > 0 && !response.isDone()) {
                 long allowed = timeoutNanos() - waitedNanos;
                 if (waitedNanos == 0) {
@@ -181,9 +183,15 @@ public final class ReadDeadline {
                     onTimeout(response);
                     throw expired();
                 }
+                if (done == null && response instanceof CompletableFuture<?> observable) {
+                    done = signalOf(observable);
+                }
                 long began = System.nanoTime();
                 try {
-                    var unused = response.get(Math.min(SLICE_NANOS, Math.min(left, allowed)), TimeUnit.NANOSECONDS);
+                    long slice = Math.min(SLICE_NANOS, Math.min(left, allowed));
+                    var unused = done != null
+                            ? done.await(slice, TimeUnit.NANOSECONDS)
+                            : response.get(slice, TimeUnit.NANOSECONDS);
                 } catch (ExecutionException | CancellationException | TimeoutException e) {
                     // The caller evaluates the response.
                 } catch (InterruptedException e) {
@@ -196,6 +204,16 @@ public final class ReadDeadline {
             }
             return left;
         }
+    }
+
+    /** A timed {@code get} would create an exception, with the caller's deep stack, at the end of each slice. */
+    private static CountDownLatch signalOf(CompletableFuture<?> response) {
+        CountDownLatch done = new CountDownLatch(1);
+        var unused = response.handle((result, failure) -> {
+            done.countDown();
+            return true;
+        });
+        return done;
     }
 
     private StoreUnavailableException expired() {

@@ -17,6 +17,7 @@ final class Proxies {
     record Invocation(Object target, Method method, Object @Nullable [] arguments) {
         @Nullable
         Object proceed() throws Throwable {
+            var unused = method.trySetAccessible(); // or each call walks the stack to check its caller
             try {
                 return method.invoke(target, arguments);
             } catch (InvocationTargetException e) {

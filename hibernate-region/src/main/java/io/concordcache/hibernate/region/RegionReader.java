@@ -83,14 +83,16 @@ public final class RegionReader implements RemovalSource {
 
     /** Returns whether a value is cached, as far as this node knows without a round trip. Only a hint. */
     public boolean containsLocally(Bytes key, long tag) {
-        Entry entry = store.readInTime(region, () -> reader.peek(key));
+        Entry entry = peekEntry(key);
         return entry != null && ValueCodec.hasTag(entry.value(), tag);
     }
 
     /** Returns the entry that this node has, or null. Only a hint. */
     @Nullable
     Entry peekEntry(Bytes key) {
-        return store.readInTime(region, () -> reader.peek(key));
+        Supplier<@Nullable Entry> peek = () -> reader.peek(key);
+        // Only a member may wait here, while it loads a snapshot.
+        return isMember ? store.readInTime(region, peek) : store.read(region, peek);
     }
 
     /** Returns the entry if this node has it, and a valid read lease proves that it is current. Otherwise returns null. */
@@ -107,7 +109,7 @@ public final class RegionReader implements RemovalSource {
 
     /** Returns the value that this node has, or null. Only a hint: it may be stale, and must not reach the application. */
     public @Nullable Object peek(Bytes key, long tag) {
-        Entry entry = store.readInTime(region, () -> reader.peek(key));
+        Entry entry = peekEntry(key);
         if (entry == null) {
             return null;
         }

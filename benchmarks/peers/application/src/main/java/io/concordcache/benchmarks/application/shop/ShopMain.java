@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.sql.Statement;
 import java.util.List;
@@ -29,6 +30,8 @@ public final class ShopMain {
 
     /** The system property that replaces Hibernate's built-in pool with HikariCP, which waits when it is exhausted. */
     public static final String POOL_SIZE = "benchmarks.pool-size";
+
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private ShopMain() {}
 
@@ -123,9 +126,7 @@ public final class ShopMain {
 
     @SuppressWarnings("deprecation") // Java 17 has no Thread.threadId
     private static long waits() {
-        return ManagementFactory.getThreadMXBean()
-                .getThreadInfo(Thread.currentThread().getId())
-                .getWaitedCount();
+        return THREADS.getThreadInfo(Thread.currentThread().getId()).getWaitedCount();
     }
 
     private static final class StatementCounter implements SessionEventListener {
