@@ -142,9 +142,8 @@ final class SessionFactoryCache implements RegionContext {
     private void open() {
         try {
             StoreConnection opened = StoreConnection.open(settings);
-            opened.store()
-                    .preferLeader(); // a commit waits for its lock, which is quickest if the leader invalidates its
-            // holders
+            // A commit waits for its lock, which is quickest if the leader invalidates the holders of its keys.
+            opened.store().preferLeader();
             connection.complete(opened);
         } catch (RuntimeException | Error e) {
             connection.completeExceptionally(e);

@@ -106,6 +106,9 @@ public final class StandingLocks implements ExitHook.Task {
         private final StandingLock lock = new StandingLock(store.locks().timeoutMillis(), store::newLockId);
         private final AtomicBoolean isScheduled = new AtomicBoolean();
 
+        /** What the last request has locked. A closing factory can no longer ask its regions. Guarded by this. */
+        private List<Slot> slots = List.of();
+
         Space(Timestamps owner, Bytes key) {
             this.owner = owner;
             this.key = key;
@@ -113,7 +116,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         /** Below the feature level of prefix locks, a client does not notice that a server has lost writes. */
         View view() {
-            Marker marker = store.clearer().hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
+            Marker marker = !isClosed && store.clearer().hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
             return new View(marker, store.generation(), Stamp.millis(store.now()), System.nanoTime());
         }
 
@@ -162,28 +165,26 @@ public final class StandingLocks implements ExitHook.Task {
             } else if (step instanceof Step.Unlock unlock) {
                 send(unlock);
             }
-            if (now.marker().equals(Marker.UNKNOWN) && lock.isActive()) {
+            if (now.marker().equals(Marker.UNKNOWN) && lock.isActive() && !isClosed) {
                 owner.markers.fetch(key);
             }
         }
 
         private void send(Step.Lock request) {
+            slots = List.of(owner.region.slot(key));
             var unused = store.store()
-                    .submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots(), List.of()))
+                    .submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
                     .whenComplete(
                             (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
         }
 
         private void send(Step.Unlock unlock) {
             Set<RoleHandle> repaired = unlock.wasClaimed() ? Set.of(RoleHandle.ofRegion(owner.region)) : Set.of();
-            store.locks().unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots(), repaired));
+            UnlockScope scope = new UnlockScope(Set.copyOf(slots), Set.of(), Set.of());
+            store.locks().unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots, repaired, () -> scope));
             if (unlock.mayBeOvertaken()) {
                 store.locks().abandon(unlock.id()); // only the unlock of an absent lock ends its id
             }
-        }
-
-        private List<Slot> slots() {
-            return List.of(owner.region.slot(key));
         }
     }
 }

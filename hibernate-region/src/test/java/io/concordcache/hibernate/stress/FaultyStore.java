@@ -1,7 +1,10 @@
 package io.concordcache.hibernate.stress;
 
+import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.stress.Observation.Kind;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -26,6 +29,12 @@ final class FaultyStore implements InvocationHandler {
             Set.of("submit", "execute", "executeAll", "get", "getAll", "keys", "size", "cache", "caches");
     private static final int LATEST_MILLIS = 60;
 
+    /** With the applications' lock timeout. */
+    private static final long STANDING_TTL_MILLIS = 8_000;
+
+    private static final Bytes DEMAND = Bytes.wrap(new byte[] {'Q'});
+    private static final ThreadLocal<Long> LOCKS_OF_THREAD = ThreadLocal.withInitial(() -> 0L);
+
     /** A safeguard to disable, to prove that the test detects its absence. */
     enum Canary {
         NONE,
@@ -33,6 +42,8 @@ final class FaultyStore implements InvocationHandler {
         NO_LOCK,
         /** An early lock counts as acknowledged while it is still in flight. */
         COMMIT_BEFORE_ACK,
+        /** A standing lock expires immediately, although commits rely on it. */
+        EXPIRED_STANDING_LOCK,
         /** A load is accepted however old it is, unless the key is locked. */
         ANY_LOAD,
         /** A node uses the cache however long ago it last polled for SQL changes. */
@@ -70,8 +81,27 @@ final class FaultyStore implements InvocationHandler {
         failing = ofThousand;
     }
 
+    /** Returns how many soft locks the calling thread has requested. */
+    static long locksOfThread() {
+        return LOCKS_OF_THREAD.get();
+    }
+
+    /** Returns whether the command marks the events' table as queried. */
+    private static boolean isDemand(Object command) {
+        return command instanceof Command.Write write
+                && write.then() instanceof Mutation.Put put
+                && put.value().equals(DEMAND)
+                && write.key().startsWith(KeyCodec.ofQuerySpace("stress_event"));
+    }
+
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (arguments != null && arguments[0] instanceof Command.SoftLock) {
+            LOCKS_OF_THREAD.set(locksOfThread() + 1);
+        }
+        if (arguments != null && isDemand(arguments[0]) && InsertWorker.isUnqueried()) {
+            return CompletableFuture.failedFuture(new StoreUnavailableException("not sent"));
+        }
         if (arguments != null && arguments[0] instanceof Command.PutFromLoad load) {
             return late(canary == Canary.ANY_LOAD ? withoutTime(load) : load);
         }
@@ -108,6 +138,12 @@ final class FaultyStore implements InvocationHandler {
     }
 
     private CompletableFuture<List<Outcome>> submitLock(Command.SoftLock lock) {
+        if (lock.ttlMillis() == STANDING_TTL_MILLIS) {
+            return late(
+                    canary == Canary.EXPIRED_STANDING_LOCK
+                            ? new Command.SoftLock(lock.id(), 0, lock.slots(), List.of())
+                            : lock);
+        }
         notes.count(Kind.EARLY_LOCK);
         CompletableFuture<List<Outcome>> outcomes = late(lock);
         WriteAttempt.dieSoonAt(WriteAttempt.Point.LOCK_SENT);

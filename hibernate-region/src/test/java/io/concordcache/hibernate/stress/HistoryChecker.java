@@ -32,6 +32,10 @@ final class HistoryChecker {
     private final Map<String, Long> committed = new HashMap<>();
     private final Map<Long, TreeMap<Long, Attempt>> attempts = new TreeMap<>();
     private final Map<Long, List<State>> states = new TreeMap<>();
+
+    /** The highest id of an event that is known to be committed, by time. */
+    private final TreeMap<Long, Long> newestEvents = new TreeMap<>();
+
     private final List<String> wrong = new ArrayList<>();
 
     private final long maxStalenessNanos;
@@ -48,6 +52,11 @@ final class HistoryChecker {
         }
         for (long row = 0; row < rows; row++) {
             verdict.states.put(row, verdict.history(row));
+        }
+        long newest = Long.MIN_VALUE;
+        for (Map.Entry<Long, Long> event : verdict.newestEvents.entrySet()) {
+            newest = Math.max(newest, event.getValue());
+            event.setValue(newest);
         }
         try (Stream<Observation> all = notes.get()) {
             all.forEach(verdict::check);
@@ -69,7 +78,11 @@ final class HistoryChecker {
                         .merge(attempt.number, attempt, (one, other) -> one.from > other.from ? one : other);
             }
             case COMMITTED -> committed.put(each.words().get(0), each.to());
+            case INSERTED ->
+                newestEvents.merge(each.to(), Long.parseLong(each.words().get(0)), Math::max);
             case ROW,
+                    NEWEST,
+                    STANDING_COMMIT,
                     MARKS,
                     NAMED,
                     ALL,
@@ -135,7 +148,10 @@ final class HistoryChecker {
             case MARKS -> check(each, State::marks, words.get(0));
             case NAMED -> check(each, state -> state.name.equals(words.get(0)), Boolean.parseBoolean(words.get(1)));
             case ALL -> checkAll(each);
+            case NEWEST -> checkNewest(each);
             case BEGUN,
+                    INSERTED,
+                    STANDING_COMMIT,
                     BEGUN_OUTSIDE,
                     COMMITTED,
                     EARLY_LOCK,
@@ -153,6 +169,13 @@ final class HistoryChecker {
         List<State> possible = possible(each.row(), each.from(), each.to(), result);
         if (possible.stream().map(result).noneMatch(seen::equals)) {
             wrong.add(each + " matches none of " + possible);
+        }
+    }
+
+    private void checkNewest(Observation each) {
+        Map.Entry<Long, Long> committedBefore = newestEvents.lowerEntry(each.from());
+        if (committedBefore != null && Long.parseLong(each.words().get(0)) < committedBefore.getValue()) {
+            wrong.add(each + " matches no moment since the commit of event " + committedBefore.getValue());
         }
     }
 

@@ -169,6 +169,18 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void aQueryMustShowEachEventThatWasCommittedBefore() {
+        List<Observation> inserted = List.of(
+                new Observation(Kind.INSERTED, 0, 100, 100, "7"), new Observation(Kind.INSERTED, 0, 200, 200, "5"));
+        assertThat(verdict(inserted, new Observation(Kind.NEWEST, 0, 100, 300, "5")))
+                .isEmpty();
+        assertThat(verdict(inserted, new Observation(Kind.NEWEST, 0, 201, 300, "7")))
+                .isEmpty();
+        assertThat(verdict(inserted, new Observation(Kind.NEWEST, 0, 201, 300, "5")))
+                .hasSize(1);
+    }
+
+    @Test
     void detectsAMissingNumber() {
         assertThat(verdict(WRITTEN.subList(3, 7))).hasSize(1);
     }

@@ -93,9 +93,11 @@ class LeaseStressIT {
         LeaseFaults faults = new LeaseFaults(cluster, random);
         faults.awaitRecovery("the start");
         for (int round = 0; round < ROUNDS; round++) {
+            cluster.awaitStandingCommit(anyOf(cluster.applications()));
             faults.hangServersUnderContinuousWrites();
             faults.hangLeader();
             for (int writer : cluster.applications()) {
+                cluster.awaitStandingCommit(writer);
                 faults.cutOff(writer);
             }
         }
@@ -120,7 +122,15 @@ class LeaseStressIT {
         assertThat(HistoryChecker.findViolations(cluster::notes, StressCluster.ROWS, Duration.ZERO))
                 .as("reproduce with -Dstress.seed=" + seed)
                 .isEmpty();
-        assertThat(counts).containsKeys(Kind.OUTBOX_COMMIT, Kind.ROW, Kind.MARKS, Kind.NAMED, Kind.ALL);
+        assertThat(counts)
+                .containsKeys(
+                        Kind.OUTBOX_COMMIT,
+                        Kind.ROW,
+                        Kind.MARKS,
+                        Kind.NAMED,
+                        Kind.ALL,
+                        Kind.STANDING_COMMIT,
+                        Kind.NEWEST);
         assertThat(counts.get(Kind.COMMITTED)).as("all commits").isGreaterThan(counts.get(Kind.OUTBOX_COMMIT));
         return counts;
     }

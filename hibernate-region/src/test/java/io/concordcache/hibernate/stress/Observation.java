@@ -32,6 +32,12 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
         NAMED,
         /** The content of all rows, at one moment. */
         ALL,
+        /** An {@link InsertWorker} has committed the event with the named id. */
+        INSERTED,
+        /** The highest id of an event was read. */
+        NEWEST,
+        /** An event was committed without a lock of its own. */
+        STANDING_COMMIT,
         /** A lock was sent with a statement. */
         EARLY_LOCK,
         /** An unlock without new state was not awaited. */

@@ -68,6 +68,9 @@ public final class Stress {
                 switch (each.what()) {
                     case BEGUN,
                             BEGUN_OUTSIDE,
+                            INSERTED,
+                            NEWEST,
+                            STANDING_COMMIT,
                             EARLY_LOCK,
                             ASYNC_UNLOCK,
                             ASYNC_FILL,

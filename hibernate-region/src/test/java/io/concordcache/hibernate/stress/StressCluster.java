@@ -427,6 +427,16 @@ final class StressCluster implements AutoCloseable {
         inject(Map.of(1 + random.nextInt(COUNT), fault));
     }
 
+    /** Injects the fault into an application as soon as it relies on a standing lock. */
+    void injectIntoHolder(Fault fault, int number) throws Exception {
+        awaitStandingCommit(number);
+        inject(Map.of(number, fault));
+    }
+
+    void awaitStandingCommit(int number) {
+        ask(number, "await " + Kind.STANDING_COMMIT);
+    }
+
     private void inject(Map<Integer, Fault> now) throws Exception {
         for (Map.Entry<Integer, Fault> each : now.entrySet()) {
             faults.merge(each.getValue(), 1, Integer::sum);

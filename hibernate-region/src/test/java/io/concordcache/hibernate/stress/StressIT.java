@@ -35,6 +35,8 @@ class StressIT {
     private static final int MAX_FAULT_FREE_MILLIS = 5_000;
     private static final List<Fault> CRASHES =
             List.of(Fault.DIE_LOCKED, Fault.DIE_LOCK_SENT, Fault.DIE_COMMITTED, Fault.DIE_UNLOCK_SENT);
+    private static final List<Fault> HOLDER_FAULTS =
+            List.of(Fault.DIE_COMMITTED, Fault.CUT, Fault.DIE_LOCKED, Fault.STOP, Fault.CLOCK, Fault.FAILING);
 
     private final long seed = Seeds.of("stress.seed", 1);
     private final Random random = new Random(seed);
@@ -74,8 +76,28 @@ class StressIT {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
             for (int round = 0; round < CRASHES.size() || System.nanoTime() - end < 0; round++) {
                 applications.injectFault(CRASHES.get(round % CRASHES.size()));
+                applications.awaitStandingCommit(
+                        1 + random.nextInt(applications.applications().size()));
                 applications.restartServer();
                 applications.awaitHits();
+            }
+            applications.runFor(MAX_FAULT_FREE_MILLIS, Map.of());
+        }
+        assertValidHistory(Database.POSTGRESQL, applications);
+    }
+
+    /** The first fault is a failover. */
+    @Test
+    @Tag("long")
+    void noReadIsStaleAfterFaultsOfTheHoldersOfStandingLocks() throws Exception {
+        StressCluster applications = open(Database.POSTGRESQL, Workload.MOSTLY_INSERTS, Canary.NONE);
+        try (applications) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+            applications.injectIntoHolder(Fault.KILL, applications.leader());
+            for (int round = 0; round < HOLDER_FAULTS.size() || System.nanoTime() - end < 0; round++) {
+                applications.injectIntoHolder(
+                        HOLDER_FAULTS.get(round % HOLDER_FAULTS.size()),
+                        1 + random.nextInt(applications.applications().size()));
             }
             applications.runFor(MAX_FAULT_FREE_MILLIS, Map.of());
         }
@@ -85,6 +107,7 @@ class StressIT {
     private StressCluster assertNoStaleRead(Database database, Workload workload) throws Exception {
         StressCluster applications = open(database, workload, Canary.NONE);
         try (applications) {
+            applications.awaitStandingCommit(1);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
             while (System.nanoTime() - end < 0) {
                 applications.injectFaults();
@@ -107,17 +130,32 @@ class StressIT {
         assertThat(counts.get(Kind.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
         assertThat(counts.get(Kind.ROW)).as("reads").isGreaterThan(10 * SECONDS);
         assertThat(statistics(applications).get(0)).as("hits").isPositive();
-        assertThat(counts).containsKeys(Kind.EARLY_LOCK, Kind.ASYNC_UNLOCK, Kind.ASYNC_FILL);
+        assertThat(counts)
+                .containsKeys(Kind.EARLY_LOCK, Kind.ASYNC_UNLOCK, Kind.ASYNC_FILL, Kind.STANDING_COMMIT, Kind.NEWEST);
     }
 
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "NO_LAG_CHECK", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
+            names = {"NONE", "NO_LAG_CHECK", "NO_SHARE_LOCK", "NO_LEASE_WAIT", "EXPIRED_STANDING_LOCK"})
     @Tag("long")
     @Tag("canary")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
-        Workload workload = canary == Canary.NO_REPLICA_LAG ? Workload.WITH_REPLICA : Workload.HIBERNATE;
+        assertThat(awaitInvalidReads(
+                        canary == Canary.NO_REPLICA_LAG ? Workload.WITH_REPLICA : Workload.HIBERNATE, canary))
+                .isNotEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("canary")
+    void anExpiredStandingLockIsDetected() throws Exception {
+        assertThat(awaitInvalidReads(Workload.MOSTLY_INSERTS, Canary.EXPIRED_STANDING_LOCK))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("since the commit of event"));
+    }
+
+    private List<String> awaitInvalidReads(Workload workload, Canary canary) throws Exception {
         StressCluster applications = open(Database.POSTGRESQL, workload, canary);
         List<String> wrong = List.of();
         try (applications) {
@@ -128,7 +166,7 @@ class StressIT {
             }
         }
         System.out.println(canary + ": " + wrong.size() + " wrong, " + applications.counts());
-        assertThat(wrong).isNotEmpty();
+        return wrong;
     }
 
     private StressCluster open(Database database, Workload workload, Canary canary) throws Exception {

@@ -85,7 +85,9 @@ final class StressMain {
     }
 
     private static SessionFactory open(StandardServiceRegistryBuilder registry) {
-        MetadataSources sources = new MetadataSources(registry.build()).addAnnotatedClass(Row.class);
+        MetadataSources sources = new MetadataSources(registry.build())
+                .addAnnotatedClass(Row.class)
+                .addAnnotatedClass(InsertWorker.Event.class);
         if (HAS_BATCHES) {
             sources.addAnnotatedClass(BatchWorker.Gauge.class);
         }
@@ -99,6 +101,7 @@ final class StressMain {
                 .applySetting("hibernate.cache.region.factory_class", "concord")
                 .applySetting("hibernate.cache.concord.store", store)
                 .applySetting("hibernate.cache.concord.lock-timeout", "5s")
+                .applySetting("hibernate.cache.concord.standing-locks", "true")
                 .applySettings(Workload.ofThisProcess().settings());
     }
 
@@ -178,6 +181,7 @@ final class StressMain {
         for (int i = 0; i < threads; i++) {
             start(new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
         }
+        start(new InsertWorker(factory, notes, new Random(seed - 1)), "inserts");
         if (HAS_BATCHES) {
             start(new BatchWorker(factory, new Random(seed + threads)), "batches");
         }

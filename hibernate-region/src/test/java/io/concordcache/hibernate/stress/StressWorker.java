@@ -498,7 +498,7 @@ final class StressWorker implements Runnable {
     private void evict(long row) {
         var cache = factory.getCache();
         try {
-            switch (random.nextInt(5)) {
+            switch (random.nextInt(InsertWorker.isUnqueried() ? 3 : 5)) {
                 case 0 -> cache.evictEntityData(Row.class, row);
                 case 1 -> cache.evictCollectionData(Row.class.getName() + ".marks", row);
                 case 2 -> cache.evictNaturalIdData(Row.class);

@@ -76,11 +76,12 @@ class VerifyStressIT {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "NO_SHARE_LOCK", "NO_LEASE_WAIT"})
+            names = {"NONE", "NO_SHARE_LOCK", "NO_LEASE_WAIT", "EXPIRED_STANDING_LOCK"})
     @Tag("canary")
     void aDisabledSafeguardIsReported(Canary canary) throws Exception {
         Workload workload = switch (canary) {
             case NO_SHARE_LOCK, NO_LEASE_WAIT -> Workload.WITH_LEASE;
+            case EXPIRED_STANDING_LOCK -> Workload.MOSTLY_INSERTS;
             case NO_REPLICA_LAG -> Workload.WITH_REPLICA;
             case NO_LAG_CHECK -> Workload.WITH_SQL;
             case NONE, NO_LOCK, COMMIT_BEFORE_ACK, ANY_LOAD -> Workload.HIBERNATE;

@@ -8,6 +8,8 @@ enum Workload {
     HIBERNATE,
     /** All applications are clients of one server without a disk, so that they outlive its data. */
     WITHOUT_DISK,
+    /** The other workers pause for long, so that most faults hit a commit of the {@link InsertWorker}. */
+    MOSTLY_INSERTS,
     /** An {@link OutsideWriter} changes the same rows as the applications. Needs PostgreSQL. */
     WITH_SQL,
     /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
@@ -53,7 +55,7 @@ enum Workload {
     /** Returns a worker's longest pause between steps. Frequent restarts need spare CPU time. */
     long pauseNanos() {
         return switch (this) {
-            case WITHOUT_DISK -> 80_000_000;
+            case WITHOUT_DISK, MOSTLY_INSERTS -> 80_000_000;
             case WITH_LEASE -> 20_000_000;
             case HIBERNATE, WITH_SQL, WITH_REPLICA -> 200_000;
         };

@@ -52,9 +52,23 @@ final class WriteAttempt implements Synchronization {
     private final String name = UUID.randomUUID().toString();
     private final Map<Long, String[]> states = new TreeMap<>();
 
+    /** Null unless the transaction inserts an event. */
+    private Long event;
+
+    private boolean hasOutboxRows;
+
     WriteAttempt(ObservationLog notes, Random random) {
         this.notes = notes;
         this.random = random;
+    }
+
+    void inserted(long eventId) {
+        event = eventId;
+    }
+
+    /** Valid after the completion. */
+    boolean hasOutboxRows() {
+        return hasOutboxRows;
     }
 
     /** Records a row change whose statement has been executed. */
@@ -164,12 +178,17 @@ final class WriteAttempt implements Synchronization {
 
     @Override
     public void afterCompletion(int status) {
-        boolean hasOutboxRows = LeaseConnections.takeOutboxWritten();
-        if (status == Status.STATUS_COMMITTED && !states.isEmpty()) {
+        hasOutboxRows = LeaseConnections.takeOutboxWritten();
+        if (status == Status.STATUS_COMMITTED && (!states.isEmpty() || event != null)) {
             long now = System.nanoTime();
-            notes.write(new Observation(Kind.COMMITTED, 0, now, now, name));
+            notes.write(
+                    event == null
+                            ? new Observation(Kind.COMMITTED, 0, now, now, name)
+                            : new Observation(Kind.INSERTED, 0, now, now, event.toString()));
             if (hasOutboxRows) {
-                notes.count(Kind.OUTBOX_COMMIT);
+                if (event == null) {
+                    notes.count(Kind.OUTBOX_COMMIT);
+                }
                 OutboxStep.COMMITTED.reach();
             }
             reach(Point.COMMITTED);
