@@ -168,8 +168,9 @@ final class ChangeFeed implements CacheStore.Subscription {
         return delivered.get();
     }
 
-    boolean uses(Member server) {
-        return server.equals(member);
+    @Nullable
+    Member member() {
+        return member;
     }
 
     /** Returns the identity of the stream's connection, or null while the feed connects. */

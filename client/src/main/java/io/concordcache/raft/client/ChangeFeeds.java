@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,9 +93,20 @@ final class ChangeFeeds {
         return all.contains(feed);
     }
 
-    /** Returns whether all feeds are passive, and connected to this member. */
-    boolean arePassiveOn(Member member) {
-        return all.stream().allMatch(feed -> feed.isPassive() && feed.uses(member));
+    /**
+     * Returns the member that all feeds are connected to, or null unless there is one and they are all passive. Feeds stay with their member
+     * when the client's reads move to the leader.
+     *
+     * @param inUse the result if there are no feeds
+     */
+    @Nullable
+    Member memberOfPassiveFeeds(Member inUse) {
+        Member member = all.stream()
+                .map(ChangeFeed::member)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(inUse);
+        return all.stream().allMatch(feed -> feed.isPassive() && member.equals(feed.member())) ? member : null;
     }
 
     /** A paused or partitioned member is as silent as an unchanged cache. Its most advanced feed shows which it is. */

@@ -79,9 +79,9 @@ final class RemoteCatalog {
 
     /** A listing also tells the end of the log, by which a feed detects that it has stalled. */
     boolean hasSameCaches(List<CacheInfo> listed) {
-        Member asked = servers.current();
+        Member asked = feeds.memberOfPassiveFeeds(servers.current());
         try {
-            return feeds.arePassiveOn(asked)
+            return asked != null
                     && channels.call(asked, Request.CachesProbe.of(listed), operationTimeout)
                                     .get(CACHES_PROBE_MILLIS, TimeUnit.MILLISECONDS)
                             instanceof Response.Done;
