@@ -334,8 +334,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
-        if (value == MissReason.ABSENT && from.writer.encoder().wasTooLarge(key)) {
-            return MissReason.TOO_LARGE;
+        if (value == MissReason.ABSENT) {
+            from.limiter.onAbsent(key);
+            return from.writer.encoder().wasTooLarge(key) ? MissReason.TOO_LARGE : value;
         }
         return write != null && !(value instanceof MissReason) && write.contradicts(value)
                 ? MissReason.OUTDATED

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,12 @@ public final class LoadLimiter {
 
     private static final int MAX_REMEMBERED = 256;
 
+    /** A power of two. A full region keeps about this many new entries before it decides on their admission. */
+    private static final int RECENT_SKIPS = 256;
+
+    /** A skipped load, with the counter of its statement. */
+    private record Skip(int keyHash, AtomicLong missedKeys) {}
+
     private final RegionContext context;
     private final RegionHandle region;
     private final RegionInspector inspector;
@@ -31,6 +38,9 @@ public final class LoadLimiter {
 
     /** By the statement's fingerprint. A run takes its entry out, and puts it back only if it is still too large. */
     private final Map<Long, LoadBudget.Overflow> overflows = new ConcurrentHashMap<>();
+
+    /** By the key's hash code. Null until a load is skipped. */
+    private volatile @Nullable AtomicReferenceArray<@Nullable Skip> recentSkips;
 
     private final AtomicLong limitedReads = new AtomicLong();
     private volatile LoadBudget.@Nullable Overflow lastOverflow;
@@ -59,21 +69,43 @@ public final class LoadLimiter {
 
     /** Returns whether a load of the key would be skipped now. */
     public boolean excludes(SharedSessionContractImplementor session, Bytes key) {
-        LoadBudget budget = budgetOf(session);
-        return budget != null && budget.excludes(key);
+        Run run = runOf(session);
+        return run != null && run.excludes(key);
+    }
+
+    /** Notices a job that looks up the rows of its cursor as it gets them. Even a full region serves those. */
+    void onAbsent(Bytes key) {
+        AtomicReferenceArray<@Nullable Skip> skips = recentSkips;
+        Skip skip = skips == null ? null : skips.get(indexOf(key));
+        if (skip != null && skip.keyHash == key.hashCode()) {
+            skip.missedKeys.incrementAndGet();
+        }
+    }
+
+    private void recordSkip(Bytes key, AtomicLong missedKeys) {
+        AtomicReferenceArray<@Nullable Skip> skips = recentSkips;
+        if (skips == null) {
+            skips = new AtomicReferenceArray<>(RECENT_SKIPS);
+            recentSkips = skips;
+        }
+        skips.set(indexOf(key), new Skip(key.hashCode(), missedKeys));
+    }
+
+    private static int indexOf(Bytes key) {
+        return key.hashCode() & (RECENT_SKIPS - 1);
     }
 
     /** Records that a load was sent, or will be after the commit. */
     public void onSent(SharedSessionContractImplementor session, Bytes key, Bytes value) {
-        LoadBudget budget = budgetOf(session);
-        if (budget != null) {
-            budget.onSent(key, value);
+        Run run = runOf(session);
+        if (run != null) {
+            run.budget.onSent(key, value);
         }
     }
 
-    private @Nullable LoadBudget budgetOf(SharedSessionContractImplementor session) {
+    private @Nullable Run runOf(SharedSessionContractImplementor session) {
         SessionReads.Query source = TransactionSync.of(session).reads().source();
-        return source != null && source.budget(region) instanceof Run run ? run.budget : null;
+        return source != null && source.budget(region) instanceof Run run ? run : null;
     }
 
     /** Returns whether at least two of so many distinct keys are certain to be absent. Is false up to {@link #FREE_LOADS}. */
@@ -110,17 +142,20 @@ public final class LoadLimiter {
 
         private boolean isRemembered;
 
+        /** Counts the skipped keys that were looked up right afterwards. */
+        private final AtomicLong missedKeys = new AtomicLong();
+
         Run(long fingerprint) {
             this.fingerprint = fingerprint;
             budget = new LoadBudget(inspector.bounds(), overflows.remove(fingerprint));
         }
 
         boolean admits(SessionReads reads, Bytes key) {
-            long number = budget.count();
+            long number = budget.count(key);
             if (budget.needsContents()) {
                 fetchContents(reads, number);
             }
-            if (!budget.excludes(key)) {
+            if (!excludes(key)) {
                 if (number % FREE_LOADS == 0) {
                     inspector.checkBounds();
                     budget.onBounds(inspector.bounds());
@@ -128,12 +163,17 @@ public final class LoadLimiter {
                 return true;
             }
             budget.onSkipped();
+            recordSkip(key, missedKeys);
             LoadBudget.Overflow overflow = isRemembered ? null : budget.overflow();
             if (overflow != null) {
                 isRemembered = true;
                 remember(overflow);
             }
             return false;
+        }
+
+        boolean excludes(Bytes key) {
+            return budget.excludes(key) && !budget.isReadBack(missedKeys.get());
         }
 
         private void fetchContents(SessionReads reads, long number) {

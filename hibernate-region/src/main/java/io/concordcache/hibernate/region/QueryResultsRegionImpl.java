@@ -15,6 +15,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.MissReason;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BiPredicate;
@@ -116,6 +117,11 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         Object result = lookUp(name, tag.get(), isLocal, version -> true);
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {
             lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
+            if (query != null && result == MissReason.TOO_LARGE) {
+                query.snapshots().disable();
+            } else if (query != null && isLarge(result) && isUpToDate(result, query, session)) {
+                query.setRefusedResult(result);
+            }
             return null;
         }
         if (sampler != null && query != null && sampler.isDue()) {
@@ -163,14 +169,22 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             var unused = writer().joinPending(key(key, session));
             return;
         }
-        Bytes bytes = context().values().write(getName(), tag.get(), value);
-        if (bytes != null && (query == null || query.snapshots().isComplete())) {
+        if (query != null && hasSameRows(query.refusedResult(), rows)) {
+            return;
+        }
+        Bytes name = key(key, session);
+        boolean isComplete = query == null || query.snapshots().isComplete();
+        if (writer().encoder().wasTooLarge(name) && (writer().encoder().skips(name, value) || !isComplete)) {
+            writer().discard(name);
+            return;
+        }
+        Bytes bytes = writer().encoder().encode(name, tag.get(), value);
+        if (bytes != null && isComplete) {
             context().database().unseenWrites().onCachedQuery(TimestampsRegionImpl.tablesOf(query));
             if (session.getFactory().getCache().getTimestampsCache().getRegion()
                     instanceof TimestampsRegionImpl timestamps) {
                 timestamps.onCachedQuery(query);
             }
-            Bytes name = key(key, session);
             BooleanSupplier send = () -> writer().offerResult(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
@@ -186,6 +200,17 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 query.setOnSuccess(store); // Hibernate also offers the first rows of a query that fails
             }
         }
+    }
+
+    private static boolean isLarge(Object result) {
+        List<Object> rows = QueryCacheInternals.rows(result);
+        return rows != null && rows.size() > LoadLimiter.FREE_LOADS;
+    }
+
+    /** A result with a shallow layout is refused on every run if the region of its entities cannot hold them. */
+    private static boolean hasSameRows(@Nullable Object cached, @Nullable List<Object> rows) {
+        List<Object> cachedRows = cached == null ? null : QueryCacheInternals.rows(cached);
+        return cachedRows != null && rows != null && Arrays.deepEquals(cachedRows.toArray(), rows.toArray());
     }
 
     /** To evict all query regions, Hibernate clears those that this node has used. New timestamps outdate the results in the others. */

@@ -8,6 +8,10 @@ record RegionBounds(long maxEntries, long maxBytes) {
         return new RegionBounds(region.maxEntries(), region.maxBytes());
     }
 
+    boolean isUnbounded() {
+        return maxEntries == CacheDefinition.UNBOUNDED && maxBytes == CacheDefinition.UNBOUNDED;
+    }
+
     /** Returns how many entries of a mean size the region holds. A size of 0 is unknown. */
     long capacity(long entryBytes) {
         return entryBytes == 0 ? maxEntries : Math.min(maxEntries, maxBytes / entryBytes);

@@ -13,20 +13,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the store for the keys of one open region, and for its bounds, which others can alter. Thread-safe. */
 final class RegionInspector {
     record Contents(RegionBounds bounds, Set<Bytes> keys) {}
 
+    private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final StoreConnection store;
     private final RegionHandle region;
     private final @Nullable Duration readTimeout;
-    private final AtomicBoolean isRefreshDue = new AtomicBoolean();
-    private final AtomicLong nextCheckNanos = new AtomicLong(System.nanoTime());
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private volatile long refreshedNanos = System.nanoTime() - CHECK_INTERVAL_NANOS;
     private volatile RegionBounds bounds;
 
     RegionInspector(RegionContext context, RegionHandle region, RegionBounds bounds) {
@@ -41,23 +41,32 @@ final class RegionInspector {
         return bounds;
     }
 
-    /** Updates the {@link #bounds} in the background. */
+    /** Updates the {@link #bounds} in the background, at most once a second. Notices bounds that were raised for a read. */
     void refreshLater() {
-        if (!store.isSlow() && isRefreshDue.compareAndSet(false, true)) {
-            store.runLater(() -> {
-                isRefreshDue.set(false);
-                var unused = store.read(region, this::refresh);
-            });
-        }
+        refreshIfOlderThan(REFRESH_INTERVAL_NANOS);
     }
 
     /** As {@link #refreshLater}, at most once a minute. Notices bounds that were lowered. */
     void checkBounds() {
-        long now = System.nanoTime();
-        long next = nextCheckNanos.get();
-        if (now - next >= 0 && nextCheckNanos.compareAndSet(next, now + CHECK_INTERVAL_NANOS)) {
-            refreshLater();
+        refreshIfOlderThan(CHECK_INTERVAL_NANOS);
+    }
+
+    private void refreshIfOlderThan(long nanos) {
+        if (System.nanoTime() - refreshedNanos >= nanos && !store.isSlow() && isRefreshing.compareAndSet(false, true)) {
+            refreshedNanos = System.nanoTime();
+            inOwnThread(() -> {
+                try {
+                    var unused = store.read(region, this::refresh);
+                } finally {
+                    isRefreshing.set(false);
+                }
+            });
         }
+    }
+
+    /** The connection's background thread must stay free for unlocks. */
+    private static void inOwnThread(Runnable task) {
+        StoreThreads.daemon("concord-region-inspector").newThread(task).start();
     }
 
     private RegionBounds refresh() {
@@ -82,10 +91,8 @@ final class RegionInspector {
         if (store.isSlow()) {
             return CompletableFuture.<@Nullable Contents>completedFuture(null);
         }
-        // The connection's background thread must stay free for unlocks.
-        CompletableFuture<@Nullable Contents> listing = CompletableFuture.<@Nullable Contents>supplyAsync(
-                () -> listNow(keys),
-                task -> StoreThreads.daemon("concord-listing").newThread(task).start());
+        CompletableFuture<@Nullable Contents> listing =
+                CompletableFuture.<@Nullable Contents>supplyAsync(() -> listNow(keys), RegionInspector::inOwnThread);
         var unused = BestEffort.await(
                 listing, timeout.equals(ReadDeadline.ADAPTIVE) ? ReadDeadline.MIN_ADAPTIVE_MILLIS : timeout.toMillis());
         return listing;

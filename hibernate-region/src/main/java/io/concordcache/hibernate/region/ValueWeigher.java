@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.compat.QueryCacheInternals;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.cache.spi.entry.CacheEntry;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Compares the sizes of values without encoding them. The weight counts their parts, and the lengths of their strings and byte arrays. */
 final class ValueWeigher {
     /** Deeper parts are the application's own objects, which may have cycles. */
-    private static final int MAX_DEPTH = 4;
+    private static final int MAX_DEPTH = 6;
+
+    private static final Object[] NO_PARTS = {};
 
     private ValueWeigher() {}
 
@@ -37,11 +40,24 @@ final class ValueWeigher {
             return 1L + bytes.length;
         }
         long weight = part == null ? 0 : 1;
-        if (part instanceof Object[] parts && depth < MAX_DEPTH) {
-            for (Object each : parts) {
+        if (part != null && depth < MAX_DEPTH) {
+            for (Object each : partsOf(part)) {
                 weight += weigh(each, depth + 1);
             }
         }
         return weight;
+    }
+
+    /** Enters only the JDK's collections, as in a JSON attribute, because another one could load its elements. */
+    private static Object[] partsOf(Object part) {
+        if (part instanceof Object[] parts) {
+            return parts;
+        }
+        Object container = part instanceof Map<?, ?> map && isOfJdk(map) ? map.values() : part;
+        return container instanceof Collection<?> elements && isOfJdk(elements) ? elements.toArray() : NO_PARTS;
+    }
+
+    private static boolean isOfJdk(Object container) {
+        return container.getClass().getClassLoader() == null;
     }
 }
