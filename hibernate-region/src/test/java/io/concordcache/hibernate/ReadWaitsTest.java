@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
@@ -16,9 +17,12 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -74,6 +78,27 @@ class ReadWaitsTest {
         Set<String> articles = new HashSet<>();
     }
 
+    @Entity(name = "Shelf")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Shelf {
+        @Id
+        long id;
+
+        @OneToMany(mappedBy = "shelf")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        Set<Tin> tins = new HashSet<>();
+    }
+
+    @Entity(name = "Tin")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Tin {
+        @Id
+        long id;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Shelf shelf;
+    }
+
     private final Databases database = new Databases();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final List<Command> held = new CopyOnWriteArrayList<>();
@@ -89,8 +114,15 @@ class ReadWaitsTest {
 
         private final CacheStore target;
 
+        private final Duration timeout;
+
         HoldingStore(CacheStore target) {
+            this(target, PATIENCE);
+        }
+
+        HoldingStore(CacheStore target, Duration timeout) {
             super(target);
+            this.timeout = timeout;
             this.target = target;
         }
 
@@ -106,7 +138,7 @@ class ReadWaitsTest {
 
         @Override
         public Duration operationTimeout() {
-            return PATIENCE;
+            return timeout;
         }
 
         @Override
@@ -188,7 +220,8 @@ class ReadWaitsTest {
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", store);
         settings.putIfAbsent("hibernate.cache.concord.read-timeout", "1m");
-        factory = closedLater(database.open(settings, VersionedItem.class, Visit.class, Basket.class));
+        factory = closedLater(
+                database.open(settings, VersionedItem.class, Visit.class, Basket.class, Shelf.class, Tin.class));
         execute("merge into VersionedItem (id, version, name) key (id) values (1, 0, 'old'), (2, 0, 'other')");
         execute("merge into Basket (id) key (id) values (1), (2)");
     }
@@ -535,6 +568,72 @@ class ReadWaitsTest {
 
         first.run(() -> factory.inTransaction(
                 session -> assertThat(session.find(Basket.class, 1L).articles).hasSize(2)));
+    }
+
+    @Test
+    void aTimestampDoesNotAdvanceAfterAStatementOfConcord() throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::rename);
+
+        first.run(() -> factory.inTransaction(session -> {
+            Connection probed = ConnectionObserver.connectionForOwnSql((SharedSessionContractImplementor) session);
+            assertThatNoException().isThrownBy(() -> {
+                probed.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+                try (Statement statement = probed.createStatement()) {
+                    statement.execute("select * from Basket_articles");
+                }
+            });
+            release.complete(null);
+            second.run(this::addArticle);
+            assertThat(session.find(Basket.class, 1L).articles).isEmpty();
+        }));
+
+        first.run(this::readArticles);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateUnlockDoesNotUndoARefresh(boolean hasChanges) throws SQLException {
+        open(local());
+        commitAndHoldUnlocks(1, this::rename);
+        execute("update VersionedItem set name = 'by SQL' where id = 1");
+
+        second.run(() -> factory.inTransaction(session -> {
+            if (hasChanges) {
+                session.persist(new Visit());
+            }
+            session.setCacheMode(CacheMode.REFRESH);
+            session.createSelectionQuery("from VersionedItem", VersionedItem.class)
+                    .list();
+        }));
+        release.complete(null);
+
+        assertThat(name()).isEqualTo("by SQL");
+    }
+
+    @Test
+    void afterACommitThatHasCheckedForConflictsTheNextTransactionWaitsAtItsStart() throws SQLException {
+        open(local());
+        execute("insert into Shelf (id) values (1), (2)");
+        execute("insert into Tin (id, shelf_id) values (1, 1)");
+        commitAndHoldUnlocks(
+                1,
+                () -> factory.inTransaction(
+                        session -> session.find(Tin.class, 1L).shelf = session.getReference(Shelf.class, 2L)));
+
+        first.runWithWait(() -> factory.inTransaction(session -> {}));
+    }
+
+    @Test
+    void aClosedFactoryLeavesNoUnlockBehind() throws SQLException {
+        open(new HoldingStore(closedLater(Stores.local(System::currentTimeMillis)), Duration.ofMillis(50)));
+        commitAndHoldUnlocks(1, this::rename);
+
+        factory.close();
+
+        assertThat(CompletableFuture.supplyAsync(() -> UnlockIndex.own(unlock -> true), first.executor)
+                        .join())
+                .isEmpty();
     }
 
     @Test

@@ -60,7 +60,7 @@ record LoadWriter(
         if (state == null
                 || transaction().mayReadOwnChanges()
                 || region.context().freshness().watches(role)) {
-            region.writer().discard(key);
+            region.writer().discardRefreshed(key);
         }
         return state != null && send(state, () -> region.writer().refresh(key, state, rowVersion, transaction()));
     }

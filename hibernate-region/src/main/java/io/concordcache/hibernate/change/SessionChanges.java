@@ -170,7 +170,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
             return withoutWrites;
         }
         try {
-            Connection jdbc = ConnectionObserver.connectionOf(session);
+            Connection jdbc = ConnectionObserver.connectionForOwnSql(session);
             boolean isInTransaction = session.isTransactionInProgress() || !jdbc.getAutoCommit();
             return isInTransaction && !jdbc.isReadOnly() ? question.execute(jdbc) : withoutWrites;
         } catch (SQLException e) {

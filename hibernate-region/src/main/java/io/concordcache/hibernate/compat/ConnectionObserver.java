@@ -105,6 +105,20 @@ public final class ConnectionObserver {
         return logicalConnection(session).getPhysicalConnection();
     }
 
+    /** As {@link #connectionOf}, for a statement of Concord's own, which may fix the transaction's snapshot. */
+    public static Connection connectionForOwnSql(SharedSessionContractImplementor session) {
+        if (session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed) {
+            observed.hasOwnSql = true;
+        }
+        return connectionOf(session);
+    }
+
+    /** Returns whether {@link #connectionForOwnSql} was called in the current transaction. */
+    public static boolean hasOwnSql(SharedSessionContractImplementor session) {
+        return session.getJdbcCoordinator().getLogicalConnection() instanceof ObservedConnection observed
+                && observed.hasOwnSql;
+    }
+
     /** Returns whether the application has opened the session with its own connection. */
     public static boolean isProvided(SharedSessionContractImplementor session) {
         return logicalConnection(session) instanceof LogicalConnectionProvidedImpl;

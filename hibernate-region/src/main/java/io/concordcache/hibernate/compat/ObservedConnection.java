@@ -22,6 +22,9 @@ final class ObservedConnection implements LogicalConnectionImplementor {
     /** Set until Hibernate prepares that call. */
     private @Nullable DeclaredCall call;
 
+    /** Whether Concord has taken the connection for its own SQL since the transaction began. */
+    boolean hasOwnSql;
+
     ObservedConnection(
             LogicalConnectionImplementor target,
             ConnectionUserFinder users,
@@ -51,6 +54,7 @@ final class ObservedConnection implements LogicalConnectionImplementor {
     }
 
     void onTransactionBegin() {
+        hasOwnSql = false;
         unconfirmed = null;
     }
 

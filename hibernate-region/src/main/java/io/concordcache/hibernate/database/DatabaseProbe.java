@@ -267,7 +267,7 @@ public final class DatabaseProbe {
                 continue;
             }
             try {
-                Connection connection = ConnectionObserver.connectionOf(session);
+                Connection connection = ConnectionObserver.connectionForOwnSql(session);
                 DatabaseSchema found = read(connection, known, Set.of(name));
                 if (!found.unknownTables().contains(name)) {
                     update(known, read(connection, found, found.unknownTables()));
@@ -338,7 +338,7 @@ public final class DatabaseProbe {
         };
         try {
             var unused = usesSession
-                    ? search.execute(ConnectionObserver.connectionOf(session))
+                    ? search.execute(ConnectionObserver.connectionForOwnSql(session))
                     : inBackground(table, session, search).join();
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);

@@ -199,7 +199,7 @@ public final class RowVisibility {
             return;
         }
         try {
-            Connection connection = ConnectionObserver.connectionOf(session);
+            Connection connection = ConnectionObserver.connectionForOwnSql(session);
             SearchPath path = SearchPath.of(connection);
             if (!path.user().equals(Objects.requireNonNull(poolPath).user()) && !users.contains(path.user())) {
                 restrictedForUsers.addAll(new PostgresqlSystemCatalog(connection, path).restrictedForCurrentRole());

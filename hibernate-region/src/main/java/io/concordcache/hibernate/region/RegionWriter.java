@@ -182,11 +182,32 @@ public final class RegionWriter {
     public boolean refresh(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
         store.loads().flush();
         recordSent(key, value);
-        boolean isSent = track(key, store.offer(region, load(key, value, rowVersion, transaction)), () -> evict(key));
+        boolean isSent = track(key, offerOverLock(load(key, value, rowVersion, transaction)), () -> evict(key));
         if (!isSent) {
             discard(key);
         }
         return isSent;
+    }
+
+    /** As {@link #discard}, for a refresh whose state cannot be stored. */
+    public void discardRefreshed(Bytes key) {
+        if (store.store().isClustered()) {
+            // The store refuses a load without a timestamp, but tells whether the key is locked.
+            var unused = offerOverLock(new Command.PutFromLoad(region.slot(key), Stamp.ZERO, Bytes.EMPTY));
+        }
+        discard(key);
+    }
+
+    /** On a cluster, a commit that has returned may still hold its lock. Its unlock must not cache a state that is older than a refresh. */
+    private @Nullable CompletableFuture<List<Outcome>> offerOverLock(Command.PutFromLoad load) {
+        CompletableFuture<List<Outcome>> offered = store.offer(region, load);
+        return offered == null || !store.store().isClustered()
+                ? offered
+                : offered.thenCompose(outcomes -> outcomes.get(0).status() == Outcome.Status.LOCKED
+                        ? store.store()
+                                .submit(new Command.Invalidate(load.slot()))
+                                .thenApply(none -> outcomes)
+                        : CompletableFuture.completedFuture(outcomes));
     }
 
     /** Evicts an entry that may be stale. Waits only if too many loads are in flight. */

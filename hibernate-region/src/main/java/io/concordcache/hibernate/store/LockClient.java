@@ -191,11 +191,15 @@ public final class LockClient {
 
     /** As {@link #unlockAndWait}, but waits only where the settings require it. A locked key is a miss, so a late unlock is safe. */
     public void unlock(Unlock unlock) {
-        unlock(unlock, Duration.ZERO);
+        unlock(unlock, Duration.ZERO, false);
     }
 
-    /** As {@link #unlock(Unlock)}, for a lock that has been held for this time. */
-    public void unlock(Unlock unlock, Duration held) {
+    /**
+     * As {@link #unlock(Unlock)}, for a lock that has been held for this time.
+     *
+     * @param hadChecks whether the lock has checked for conflicts. The thread's next transaction probably does too, and would take a late unlock for one
+     */
+    public void unlock(Unlock unlock, Duration held, boolean hadChecks) {
         boolean isAwaited = Objects.requireNonNullElse(
                 settings.awaitUnlock(), !store.isClustered() || held.compareTo(SHORTEST_RESTART) > 0);
         boolean waits = isAwaited && (!store.isClustered() || !unlock.written.isEmpty());
@@ -214,9 +218,10 @@ public final class LockClient {
                     unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.AT_START;
             pending.add(sent, wait, UnlockScope.EMPTY, List.of());
         } else {
+            UnlockIndex.Wait wait = hadChecks ? UnlockIndex.Wait.AT_START : UnlockIndex.Wait.ON_USE;
             pending.add(
                     sent,
-                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.ON_USE,
+                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : wait,
                     unlock.scope.get(),
                     unlock.written.stream().map(each -> each.fill.slot()).toList());
         }
@@ -238,17 +243,13 @@ public final class LockClient {
                             }
                             return CompletableFuture.completedFuture(null);
                         },
-                        this::inBackground);
+                        timer::execute);
     }
 
     /** Completes after the first attempt to clear, which runs on the same thread, so that a shutdown waits for that too. */
     private CompletableFuture<Void> repair(Set<RoleHandle> roles) {
         repairs.clearLater.accept(roles);
-        return CompletableFuture.runAsync(() -> {}, this::inBackground);
-    }
-
-    private void inBackground(Runnable task) {
-        var unused = timer.schedule(task, Duration.ZERO);
+        return CompletableFuture.runAsync(() -> {}, timer::execute);
     }
 
     /**

@@ -47,10 +47,15 @@ final class PendingUnlocks implements ExitHook.Task, AutoCloseable {
 
     private void awaitAll() {
         if (!pending.isEmpty()) {
-            CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+            CompletableFuture<?>[] awaited = pending.toArray(CompletableFuture<?>[]::new);
+            CompletableFuture.allOf(awaited)
                     .thenApply(none -> true)
                     .completeOnTimeout(false, store.operationTimeout().toMillis(), TimeUnit.MILLISECONDS)
                     .join();
+            // Nothing retries the others after the shutdown, and the index must not keep their threads.
+            for (CompletableFuture<?> each : awaited) {
+                each.complete(null);
+            }
         }
     }
 

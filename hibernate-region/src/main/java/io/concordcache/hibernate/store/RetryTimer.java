@@ -29,6 +29,15 @@ final class RetryTimer implements AutoCloseable {
         }
     }
 
+    /**
+     * Runs a task at once.
+     *
+     * @throws RejectedExecutionException if this timer is closed
+     */
+    void execute(Runnable task) {
+        executor.execute(task);
+    }
+
     @Override
     public void close() {
         executor.shutdownNow();

@@ -118,12 +118,12 @@ final class OutboxWriter {
         } else if (store.lease().coversCommits()) {
             insertUnderLease(outbox, changes);
         } else {
-            outbox.write(ConnectionObserver.connectionOf(session), changes.toOutboxItems());
+            outbox.write(ConnectionObserver.connectionForOwnSql(session), changes.toOutboxItems());
         }
     }
 
     private void insertUnderLease(Outbox outbox, LockRequest changes) {
-        Connection jdbc = ConnectionObserver.connectionOf(writingSession());
+        Connection jdbc = ConnectionObserver.connectionForOwnSql(writingSession());
         if (!SessionInternals.usesJta(session) && SessionInternals.isAutoCommit(jdbc)) {
             throw noTransaction();
         }

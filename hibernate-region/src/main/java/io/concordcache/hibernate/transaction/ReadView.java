@@ -115,7 +115,8 @@ public final class ReadView {
         return !mayHaveSnapshot
                 && preparedAt == Long.MAX_VALUE
                 && !SessionInternals.usesJta(session)
-                && !ConnectionObserver.isProvided(session);
+                && !ConnectionObserver.isProvided(session)
+                && !ConnectionObserver.hasOwnSql(session);
     }
 
     /** Returns whether the transaction may have taken something from the cache. */
@@ -252,7 +253,7 @@ public final class ReadView {
     /** Finds out whether the next query would go to a replica. That acquires the connection, as the query would. */
     public void examineServer() {
         if (!database.settings().replicaLag().isZero()) {
-            examine(ConnectionObserver.connectionOf(session));
+            examine(ConnectionObserver.connectionForOwnSql(session));
         }
     }
 

@@ -54,6 +54,9 @@ final class TransactionLock {
     /** Whether the store has left a request of this transaction unacknowledged. */
     private boolean hasFailed;
 
+    /** Whether a request of this transaction has checked for conflicts. */
+    private boolean hasChecked;
+
     /** The roles to clear after the transaction, because it has done without the lock of its precautions. */
     private Set<RoleHandle> skipped = Set.of();
 
@@ -250,9 +253,10 @@ final class TransactionLock {
                 all.roles(),
                 () -> all.scopeOfUnlock(written));
         Duration held = Duration.ofNanos(System.nanoTime() - lockedAtNanos);
+        boolean hadChecks = hasChecked;
         return mayBeLost()
                 ? () -> store.locks().unlockAndWait(unlock)
-                : () -> store.locks().unlock(unlock, held);
+                : () -> store.locks().unlock(unlock, held, hadChecks);
     }
 
     private List<Slot> withEarlyMarks(List<Slot> marks) {
@@ -387,6 +391,7 @@ final class TransactionLock {
             LockId id, LockRequest request, @Nullable EarlyLock sent, BooleanSupplier givesUp) {
         long began = System.nanoTime();
         lastRequestNanos = began;
+        hasChecked |= !request.checks().isEmpty();
         try {
             return sent != null && sent.satisfies(request, givesUp)
                     ? List.of()
@@ -415,6 +420,7 @@ final class TransactionLock {
         outbox.reset();
         hasTriedPostponed = false;
         hasFailed = false;
+        hasChecked = false;
         isPostponed = false;
         if (early != null) {
             early.release();

@@ -77,7 +77,7 @@ public final class UnlockWaits {
 
     /** Precedes the lock of a key that the commit may fill. The store caches nothing for a key that has had two locks at once. */
     public void beforeWrite(RoleHandle role, Bytes key) {
-        if (isBehind && role.region().isOpen()) {
+        if (!UnlockIndex.isEmpty() && role.region().isOpen()) {
             awaitOwn(unlock -> unlock.scope().covers(role, role.region().slot(key)));
             advance();
         }
