@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.store;
 
+import java.util.ArrayList;
 import io.concordcache.raft.core.Slot;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,16 @@ public final class UnlockIndex {
     /** Returns the calling thread's unlocks that match. */
     public static List<Entry> own(Predicate<Entry> filter) {
         List<Entry> all = BY_THREAD.get(Thread.currentThread());
-        return all == null ? List.of() : all.stream().filter(filter).toList();
+        if (all == null) {
+            return List.of();
+        }
+        // Each lookup gets here while the thread has an unlock in flight, and a stream would cost more than the lookup.
+        List<Entry> matches = new ArrayList<>(0);
+        for (Entry each : all) {
+            if (filter.test(each)) {
+                matches.add(each);
+            }
+        }
+        return matches;
     }
 }
