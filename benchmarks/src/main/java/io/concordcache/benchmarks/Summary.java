@@ -39,7 +39,8 @@ record Summary(List<Row> rows, List<Column> columns) {
                     new Row("a write, median", "users", "full load: median write"),
                     new Row("all requests, p99", "users", "full load: p99"),
                     new Row("all buy one product: throughput", "users", "hot row: throughput"),
-                    new Row("all buy one product: p99", "users", "hot row: p99")),
+                    new Row("all buy one product: p99", "users", "hot row: p99"),
+                    new Row("the same at 350 requests a second: p99", "users", "hot row at a fixed rate: p99")),
             List.of(NO_CACHE, CONCORD, HAZELCAST));
 
     static final Map<String, Summary> BY_MARKER = Map.of("summary", ONE_USER, "summary-users", MANY_USERS);
