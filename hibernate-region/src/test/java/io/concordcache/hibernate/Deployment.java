@@ -9,6 +9,7 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
+import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ public final class Deployment implements AutoCloseable {
     public enum Layout {
         SINGLE_NODE(null, FeatureLevel.LATEST),
         CLIENTS(null, FeatureLevel.LATEST),
+        /** Clients of three shards. */
+        SHARDS(null, FeatureLevel.LATEST),
         /** Node 1 runs the previous release. */
         MIXED_RELEASES("", FeatureLevel.LATEST),
         /** Node 1 runs the release before that. */
@@ -55,8 +58,11 @@ public final class Deployment implements AutoCloseable {
     private final List<CacheStore> stores = new ArrayList<>();
     private final UnaryOperator<CacheStore> wrapper;
 
-    /** Null on a single node. */
+    /** Null on a single node and with shards. */
     private final LocalCluster cluster;
+
+    /** Null without shards. */
+    private final ShardedCluster shards;
 
     /** Null unless the releases are mixed. */
     private final PreviousRelease previous;
@@ -72,7 +78,11 @@ public final class Deployment implements AutoCloseable {
         this.wrapper = wrapper;
         int level = layout.level;
         previous = layout.isMixed() ? new PreviousRelease(layout.release) : null;
-        if (layout == Layout.SINGLE_NODE) {
+        shards = layout == Layout.SHARDS ? ShardedCluster.start("second", "third") : null;
+        if (shards != null) {
+            cluster = null;
+            stores.addAll(List.of(shards.connect(), shards.connect()));
+        } else if (layout == Layout.SINGLE_NODE) {
             cluster = null;
             stores.add(MemberStore.start(MemberSettings.memory()));
         } else {
@@ -116,7 +126,8 @@ public final class Deployment implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (previous;
-                cluster) {
+                cluster;
+                shards) {
             stores.forEach(CacheStore::close);
         }
     }

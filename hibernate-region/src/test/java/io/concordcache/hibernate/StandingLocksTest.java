@@ -11,6 +11,7 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -325,6 +326,40 @@ class StandingLocksTest {
         insert(writer);
         assertThat(sent).hasAtLeastOneElementOfType(Command.SoftLock.class);
         assertThat(isHit(reader)).isFalse();
+    }
+
+    @Test
+    @Tag("long")
+    void aClientOfShardsReliesOnAStandingLockToo() throws IOException {
+        ShardedCluster shards = closedAtEnd(ShardedCluster.start("second"));
+        SessionFactory writer = writer(shards.connect());
+        SessionFactory reader = open(shards.connect(), Map.of());
+        awaitStandingLock(writer);
+        awaitHitBetweenWrites(writer, reader);
+    }
+
+    @Test
+    @Tag("long")
+    void aQueryOfRelease060IsNeverStaleAndHitsOnceTheWritesPause() throws Exception {
+        SessionFactory writer = writer(storeOf(Writer.CLIENT));
+        SessionFactory older = closedAtEnd(closedAtEnd(new PreviousRelease("0.6.0"))
+                .open(
+                        cluster,
+                        Map.of(
+                                "hibernate.connection.url",
+                                database.url(),
+                                "hibernate.hbm2ddl.auto",
+                                "none",
+                                "hibernate.cache.region_prefix",
+                                prefix),
+                        Audit.class,
+                        Item.class));
+        eventually(() -> isHit(older));
+        awaitSilent(() -> {
+            insert(writer);
+            var unused = isHit(older);
+        });
+        eventually(() -> isHit(older));
     }
 
     @Test
