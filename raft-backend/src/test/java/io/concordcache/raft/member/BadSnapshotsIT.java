@@ -161,7 +161,9 @@ class BadSnapshotsIT extends FilesFixture {
         try (LocalCluster cluster = LocalCluster.start(1, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.store("m1"), ENTRIES);
             cluster.store("m1").admin().snapshot(null);
-            Path source = files(cluster.directory("m1"), "snapshot.").get(0);
+            Path source = await().atMost(PATIENCE)
+                    .until(() -> files(cluster.directory("m1"), "snapshot."), found -> !found.isEmpty())
+                    .get(0);
             Member second = LocalCluster.freeMembers("m2").get(0);
             try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
                 Path received = brokenTransfer(
