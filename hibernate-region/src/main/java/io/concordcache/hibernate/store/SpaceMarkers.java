@@ -15,7 +15,7 @@ public interface SpaceMarkers {
         UNKNOWN
     }
 
-    /** @param version 0 if the marker is absent or unknown */
+    /** A marker as a node has read it. The version is 0 if the marker is absent or unknown. */
     record Marker(State state, long version) {
         public static final Marker ABSENT = new Marker(State.ABSENT, 0);
         public static final Marker UNKNOWN = new Marker(State.UNKNOWN, 0);

@@ -5,9 +5,11 @@ import io.concordcache.hibernate.store.StandingLock.Step;
 import io.concordcache.hibernate.store.StandingLock.View;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.node.ExitHook;
+import io.concordcache.raft.store.CacheStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +17,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link StandingLock} of each query space to the store and the background thread. Only closing may wait for the network. Thread-safe. */
 public final class StandingLocks implements ExitHook.Task {
-    private final StoreConnection store;
+    private final CacheStore store;
+    private final LockClient locks;
+    private final RoleClearer clearer;
+    private final RetryTimer timer;
+    private final Counters counters;
     private final Map<Bytes, Space> spaces = new ConcurrentHashMap<>();
 
     /** Null unless standing locks are switched on. */
@@ -29,13 +37,20 @@ public final class StandingLocks implements ExitHook.Task {
 
     private record Timestamps(RegionHandle region, SpaceMarkers markers) {}
 
-    StandingLocks(StoreConnection store) {
+    /** The connection's source of lock ids, its count of the times that the store has lost its locks, and its clock. */
+    record Counters(Supplier<LockId> lockIds, LongSupplier generation, LongSupplier timestamp) {}
+
+    StandingLocks(CacheStore store, LockClient locks, RoleClearer clearer, RetryTimer timer, Counters counters) {
         this.store = store;
+        this.locks = locks;
+        this.clearer = clearer;
+        this.timer = timer;
+        this.counters = counters;
     }
 
     /** Switches standing locks on, unless the store is a single node. */
     public void attach(RegionHandle region, SpaceMarkers markers) {
-        if (store.store().isClustered() && ExitHook.add(this)) {
+        if (store.isClustered() && ExitHook.add(this)) {
             timestamps = new Timestamps(region, markers);
         }
     }
@@ -103,7 +118,7 @@ public final class StandingLocks implements ExitHook.Task {
     private final class Space {
         private final Timestamps owner;
         private final Bytes key;
-        private final StandingLock lock = new StandingLock(store.locks().timeoutMillis(), store::newLockId);
+        private final StandingLock lock = new StandingLock(locks.timeoutMillis(), counters.lockIds);
         private final AtomicBoolean isScheduled = new AtomicBoolean();
 
         /** What the last request has locked. A closing factory can no longer ask its regions. Guarded by this. */
@@ -116,8 +131,12 @@ public final class StandingLocks implements ExitHook.Task {
 
         /** Below the feature level of prefix locks, a client does not notice that a server has lost writes. */
         View view() {
-            Marker marker = !isClosed && store.clearer().hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
-            return new View(marker, store.generation(), Stamp.millis(store.now()), System.nanoTime());
+            Marker marker = !isClosed && clearer.hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
+            return new View(
+                    marker,
+                    counters.generation.getAsLong(),
+                    Stamp.millis(counters.timestamp.getAsLong()),
+                    System.nanoTime());
         }
 
         void onCommit() {
@@ -135,7 +154,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void schedule() {
             if (lock.isActive() && isScheduled.compareAndSet(false, true)) {
-                var unused = store.runLater(this::tick, StandingLock.TICK);
+                var unused = timer.schedule(this::tick, StandingLock.TICK);
             }
         }
 
@@ -172,8 +191,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void send(Step.Lock request) {
             slots = List.of(owner.region.slot(key));
-            var unused = store.store()
-                    .submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
+            var unused = store.submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
                     .whenComplete(
                             (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
         }
@@ -181,9 +199,9 @@ public final class StandingLocks implements ExitHook.Task {
         private void send(Step.Unlock unlock) {
             Set<RoleHandle> repaired = unlock.wasClaimed() ? Set.of(RoleHandle.ofRegion(owner.region)) : Set.of();
             UnlockScope scope = new UnlockScope(Set.copyOf(slots), Set.of(), Set.of());
-            store.locks().unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots, repaired, () -> scope));
+            locks.unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots, repaired, () -> scope));
             if (unlock.mayBeOvertaken()) {
-                store.locks().abandon(unlock.id()); // only the unlock of an absent lock ends its id
+                locks.abandon(unlock.id()); // only the unlock of an absent lock ends its id
             }
         }
     }

@@ -79,7 +79,7 @@ public final class StoreConnection implements AutoCloseable {
     private final RetryTimer timer = new RetryTimer();
     private final LoadQueue loads = new LoadQueue(timer, this::submit);
     private final RecentLoads recentLoads = new RecentLoads();
-    private final StandingLocks standing = new StandingLocks(this);
+    private final StandingLocks standing;
     private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
@@ -112,6 +112,8 @@ public final class StoreConnection implements AutoCloseable {
                 failures,
                 new LockClient.Repairs(
                         roles -> clear(roles, ClearCause.OUTAGE), this::clearLater, clearer::forgetLevel));
+        this.standing = new StandingLocks(
+                store, locks, clearer, timer, new StandingLocks.Counters(this::newLockId, this::generation, this::now));
         this.outages = store.onOutageChange(this::outageChanged);
         if (store.outage() != null) {
             recovery.request();

@@ -8,7 +8,6 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RecentLoads;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.jdbc.ProbePoint;
@@ -102,12 +101,9 @@ public final class ReadView {
         return isolation;
     }
 
-    /** Returns the timestamp of a transaction that begins now, and may continue an implicit one. */
-    long startTimestamp(UnlockWaits waits) {
-        if (isImplicit && isolation.mayHaveSnapshot()) {
-            return horizon;
-        }
-        return waits.startTimestamp(UnlockIndex.isEmpty() || (!isImplicit && isolation.isCertainlyReadCommitted()));
+    /** Returns the timestamp of the snapshot that an implicit transaction may have, or 0 if there is none. */
+    long implicitSnapshot() {
+        return isImplicit && isolation.mayHaveSnapshot() ? horizon : Stamp.ZERO;
     }
 
     /** Returns whether nobody can have used the connection yet. A timestamp from now then holds at any isolation level. */

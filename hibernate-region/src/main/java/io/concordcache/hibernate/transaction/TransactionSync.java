@@ -189,7 +189,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             timing = LockTiming.DEFERRED;
         }
         connection.barrier().onJoin();
-        own = jtaTransactions.join(session, () -> connection.view().startTimestamp(unlockWaits));
+        own = jtaTransactions.join(session, unlockWaits::joinTimestamp);
         connection.commits().onJoin();
         connection.view().onJoin(own.startTimestamp());
     }

@@ -52,6 +52,16 @@ public final class UnlockWaits {
         return store.now();
     }
 
+    /** Returns the timestamp of a transaction that begins now, and may continue an implicit one. */
+    long joinTimestamp() {
+        long snapshot = view.implicitSnapshot();
+        if (snapshot != Stamp.ZERO) {
+            return snapshot;
+        }
+        return startTimestamp(
+                UnlockIndex.isEmpty() || (!view.isImplicit() && view.isolation().isCertainlyReadCommitted()));
+    }
+
     /** Precedes a lookup in the cache. The region must be open. */
     public void beforeLookup(RoleHandle role, Bytes key) {
         if (!UnlockIndex.isEmpty()) {
