@@ -96,7 +96,8 @@ public final class LoadEncoder {
                         key,
                         weight,
                         bounds,
-                        "it has " + bytes.length() + " bytes, and the region " + bounds.describeBytes());
+                        "it has " + bytes.length() + " bytes, and the whole region is limited by "
+                                + bounds.describeBytes());
                 inspector.refreshLater();
             } else {
                 inspector.checkBounds();

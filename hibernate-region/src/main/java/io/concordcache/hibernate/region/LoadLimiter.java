@@ -128,7 +128,7 @@ public final class LoadLimiter {
     private String describe(LoadBudget.Overflow overflow) {
         return "One statement loads more entries than region " + region.getName() + " holds with "
                 + overflow.bounds().describe(overflow.entryBytes())
-                + ", so the rest is not cached. Raise that bound if the rows are read again; otherwise use CacheStoreMode.BYPASS for this read";
+                + ", so the further entries are not cached in that region. Raise that bound if the rows are read again; otherwise use CacheStoreMode.BYPASS for this read";
     }
 
     /** One execution of a statement. Confined to the session's thread. */
