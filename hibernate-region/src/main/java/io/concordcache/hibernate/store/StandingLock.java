@@ -59,6 +59,8 @@ final class StandingLock {
         record Lock(LockId id, long ttlMillis, long sentNanos) implements Step {}
 
         /**
+         * Ends the lock.
+         *
          * @param wasClaimed whether the space must be invalidated if the store turns out to have lost the lock
          * @param mayBeOvertaken whether a request for the lock may still reach the store after this
          */
