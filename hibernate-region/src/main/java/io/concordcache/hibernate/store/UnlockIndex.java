@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.store;
 
-import java.util.ArrayList;
 import io.concordcache.raft.core.Slot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
