@@ -98,7 +98,7 @@ final class RoundTripComparison {
 
     /** Adds the time of a transaction in round trips. Both instances have just read its row, and nothing else is in flight. */
     private void count(String row, Deployment shop, Action action) throws Exception {
-        long first = FIRST_COUNTED_PRODUCT + (action == Action.CHECKOUT ? 0 : 100);
+        long first = FIRST_COUNTED_PRODUCT + (action == Action.CHECKOUT ? 0L : 100L);
         int transactions = COUNTED_PER_ROUND * shop.column().instances();
         List<Double> roundTrips = new ArrayList<>();
         testbed.withRoundTrip(WARM_UP_ROUND_TRIP, unused -> {

@@ -97,7 +97,7 @@ final class UserComparison {
         for (State state : states) {
             List<Figure> measured = switch (state) {
                 case FRESH -> List.of();
-                case FULL_LOAD -> fullLoad(shop, ROUND.multipliedBy(2 * rounds * slowdown));
+                case FULL_LOAD -> fullLoad(shop, ROUND.multipliedBy(2L * rounds * slowdown));
                 case FIXED_RATE -> fixedRate(shop);
                 case HOT_ROW -> hotRow(shop);
                 case SLOW_NETWORK -> slowNetwork(shop);
@@ -178,7 +178,7 @@ final class UserComparison {
         Traffic traffic = new Traffic(0);
         FixedRateUsers users = new FixedRateUsers(
                 2 * USERS, Math.max(1, REQUESTS_PER_SECOND / slowdown), () -> buyHotRow(traffic.next()));
-        Timeline whole = users.run(shop, RAMP_UP.plus(ROUND.multipliedBy(2 * rounds * slowdown)));
+        Timeline whole = users.run(shop, RAMP_UP.plus(ROUND.multipliedBy(2L * rounds * slowdown)));
         return overview("hot row at a fixed rate", shop, steady(shop, whole));
     }
 
