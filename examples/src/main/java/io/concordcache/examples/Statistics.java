@@ -29,12 +29,10 @@ final class Statistics {
     static void print(PrintStream out, String cacheName) {
         CacheStatisticsMXBean statistics = of(cacheName);
         out.printf(
-                "statistics: %d puts, %d gets, %d hits, %d misses; average get %.1f µs, put %.1f µs%n",
+                "statistics: %d puts, %d gets, %d hits, %d misses%n",
                 statistics.getCachePuts(),
                 statistics.getCacheGets(),
                 statistics.getCacheHits(),
-                statistics.getCacheMisses(),
-                statistics.getAverageGetTime(),
-                statistics.getAveragePutTime());
+                statistics.getCacheMisses());
     }
 }

@@ -87,7 +87,7 @@ class ExamplesTest {
                         "  event: expired anna",
                         "anna after half a second: null",
                         printed().lines().reduce((first, last) -> last).orElseThrow());
-        assertThat(printed()).contains("statistics: 3 puts");
+        assertThat(printed()).containsPattern("statistics: 3 puts, \\d+ gets, \\d+ hits, \\d+ misses\\R");
     }
 
     @Test
