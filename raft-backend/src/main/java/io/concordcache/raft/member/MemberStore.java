@@ -20,6 +20,7 @@ import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.member.rpc.LogEntryValidator;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisMeters;
+import io.concordcache.raft.ratis.UnsafeAccessCheck;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -133,6 +134,7 @@ public final class MemberStore implements InstrumentedStore {
     }
 
     private static MemberStore open(MemberSettings settings, Function<String, CacheDefinition> serverDefinitions) {
+        UnsafeAccessCheck.run();
         FatalErrors errors = new FatalErrors();
         return StoreThreads.ownedBy(errors, () -> new MemberStore(settings, serverDefinitions, errors));
     }

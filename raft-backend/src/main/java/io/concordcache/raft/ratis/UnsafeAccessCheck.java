@@ -1,0 +1,30 @@
+package io.concordcache.raft.ratis;
+
+import io.concordcache.raft.store.StartException;
+
+/** Detects a JVM in which Ratis' Protobuf cannot be initialized. Otherwise that error ends one of Ratis' threads, and the start hangs. */
+public final class UnsafeAccessCheck {
+    private static final String PROTOBUF = "org.apache.ratis.thirdparty.com.google.protobuf.UnsafeUtil";
+
+    /** The first JDK that can deny the access. */
+    private static final int FIRST_JDK = 23;
+
+    private UnsafeAccessCheck() {}
+
+    /** @throws StartException if the JVM denies memory access through {@code sun.misc.Unsafe} */
+    public static void run() {
+        if (Runtime.version().feature() < FIRST_JDK) {
+            return;
+        }
+        try {
+            Class.forName(PROTOBUF, true, UnsafeAccessCheck.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            // A relocated or later Protobuf cannot be checked.
+        } catch (LinkageError e) {
+            throw new StartException(
+                    "a node cannot start in this JVM, because Protobuf, which Ratis includes, needs sun.misc.Unsafe; start the JVM with"
+                            + " --sun-misc-unsafe-memory-access=allow",
+                    e);
+        }
+    }
+}
