@@ -1,6 +1,7 @@
 package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.ImmutableList;
@@ -8,10 +9,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.StringValue;
+import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.StoreRole;
 import java.io.File;
 import java.io.IOException;
+import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Proxy;
@@ -98,6 +101,25 @@ class ValuesByDefaultTest {
         Cache<Object, Object> cache = cache(at, Object.class, Object.class);
         cache.put("k", value);
         return cache.get("k");
+    }
+
+    static final class Reflective implements Serializable {
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            Class.forName(in.readUTF());
+        }
+    }
+
+    @Test
+    void aRejectedClassIsLoggedOnce() {
+        try (LogLines log = new LogLines("io.concordcache.jcache")) {
+            for (Object value : List.of(new Reflective(), List.of(new Reflective()))) {
+                assertThatThrownBy(() -> stored(StoreRole.MEMBER, value)).isInstanceOf(CacheRejectedException.class);
+            }
+            assertThat(log.all())
+                    .singleElement()
+                    .asString()
+                    .contains("'values'", "concord.serialization.allow=" + Reflective.class.getName());
+        }
     }
 
     interface Payment {

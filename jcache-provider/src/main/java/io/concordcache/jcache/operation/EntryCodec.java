@@ -269,6 +269,10 @@ public final class EntryCodec<K, V> {
     }
 
     private CacheRejectedException rejected(String what, MarshalException e) {
+        if (MarshalInternals.rejectsNewClass(
+                e)) { // some libraries swallow the exception, and then just never have a hit
+            LOG.warn("Cache '{}' has rejected a {}: {}", cacheName, what, e.getMessage());
+        }
         return new CacheRejectedException("cache '" + cacheName + "', " + what + ": " + e.getMessage(), e);
     }
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +52,15 @@ public final class ClassFilter {
 
     private static final Logger LOG = Loggers.of(ClassFilter.class);
 
-    private static final ClassValue<AtomicBoolean> WARNED = new ClassValue<>() {
+    private static final ClassFlag WARNED = new ClassFlag();
+    private static final ClassFlag REJECTED = new ClassFlag();
+
+    private static final class ClassFlag extends ClassValue<AtomicBoolean> {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {
             return new AtomicBoolean();
         }
-    };
+    }
 
     private enum Verdict {
         DENIED,
@@ -247,6 +251,15 @@ public final class ClassFilter {
         }
     }
 
+    /** Returns whether the failure rejects a class that no earlier call has seen. Only the classes themselves keep that record. */
+    static boolean rejectsNewClass(MarshalException failure) {
+        boolean isNew = false;
+        for (Class<?> type : Objects.requireNonNullElse(failure.refusedClasses, List.<Class<?>>of())) {
+            isNew |= !REJECTED.get(type).getAndSet(true);
+        }
+        return isNew;
+    }
+
     static MarshalException refused(Class<?> type) {
         if (Proxy.isProxyClass(type)) {
             return new MarshalException("dynamic proxies (here " + MarshalException.printable(type.getName()) + " of "
@@ -267,8 +280,10 @@ public final class ClassFilter {
                 : "if " + (one ? "it is" : "they are") + " plain data, add " + (one ? "it" : "them")
                         + " to the setting " + SETTING + " (for example " + SETTING + "=" + String.join(",", names)
                         + ")";
-        return MarshalException.refusal((one ? "class " : "classes ") + String.join(", ", names)
-                + (one ? " is" : " are") + " not allowed in cache keys and values; " + remedy);
+        return MarshalException.refusal(
+                (one ? "class " : "classes ") + String.join(", ", names) + (one ? " is" : " are")
+                        + " not allowed in cache keys and values; " + remedy,
+                types);
     }
 
     private Verdict verdictFor(Class<?> type) {

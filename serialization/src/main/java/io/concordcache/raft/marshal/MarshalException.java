@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ public final class MarshalException extends RuntimeException {
 
     private final Kind kind;
 
+    /** The classes that the filter has rejected; null for another kind of failure. */
+    transient volatile @Nullable List<Class<?>> refusedClasses;
+
     /** Whether a cache was writing a value, rather than writing a key or reading. */
     volatile boolean isOfValueWrite;
 
@@ -41,8 +45,10 @@ public final class MarshalException extends RuntimeException {
     }
 
     /** Returns an exception for a class that the filter rejects. */
-    static MarshalException refusal(String message) {
-        return new MarshalException(message, null, Kind.REFUSAL);
+    static MarshalException refusal(String message, List<Class<?>> classes) {
+        MarshalException refusal = new MarshalException(message, null, Kind.REFUSAL);
+        refusal.refusedClasses = classes;
+        return refusal;
     }
 
     /** Returns whether the class filter caused this exception. */

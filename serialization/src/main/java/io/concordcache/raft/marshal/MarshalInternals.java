@@ -77,4 +77,9 @@ public final class MarshalInternals {
     public static boolean isExactCopy(Object original, Object copy) {
         return StateComparison.isExactCopy(original, copy);
     }
+
+    /** Returns whether the class filter has rejected a class for which this is asked for the first time, so that the caller logs it once. */
+    public static boolean rejectsNewClass(MarshalException failure) {
+        return ClassFilter.rejectsNewClass(failure);
+    }
 }
