@@ -2,6 +2,7 @@ package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.config.SettingNames;
 import io.concordcache.raft.config.KnownSetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +70,17 @@ class MetadataTest {
                         : setting.unit().startsWith("number") ? "java.lang.Long" : "java.lang.String";
     }
 
+    /** A store is an object, so no property can give it. */
+    private void addHibernateSettings() {
+        Stream.concat(SettingNames.GLOBAL.stream(), SettingNames.PER_REGION.stream())
+                .filter(key -> !key.equals("store"))
+                .forEach(key -> add(
+                        "concord.hibernate." + key,
+                        "java.lang.String",
+                        "The setting " + key + " of the second-level cache; see docs/hibernate-reference.md.",
+                        null));
+    }
+
     private String metadata() {
         add(
                 "concord.enabled",
@@ -86,6 +98,7 @@ class MetadataTest {
                 "java.util.Map<java.lang.String,java.lang.String>",
                 "Settings of the second-level cache, such as verify. The properties hibernate.cache.concord.* override them.",
                 null);
+        addHibernateSettings();
         add(
                 "concord.annotations.on-unavailable",
                 "java.lang.String",

@@ -3,12 +3,15 @@ package io.concordcache.raft.config;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Suggests the known word for a misspelled one. */
 final class SpellingSuggester {
     private static final int SHORTEST_PART = 4;
     /** Longer input is not a typo, and comparing it would be slow. */
     private static final int LONGEST_WORD = 500;
+
+    private static final Pattern ABBREVIATED_TTL = Pattern.compile("(?<=^|[._])(ttl|TTL)$");
 
     private SpellingSuggester() {}
 
@@ -20,6 +23,12 @@ final class SpellingSuggester {
     static Optional<String> suggest(String word, Collection<String> known) {
         if (word.length() > LONGEST_WORD) {
             return Optional.empty();
+        }
+        String spelledOut = ABBREVIATED_TTL
+                .matcher(word)
+                .replaceFirst(match -> match.group().equals("TTL") ? "TIME_TO_LIVE" : "time-to-live");
+        if (known.contains(spelledOut)) {
+            return Optional.of(spelledOut);
         }
         Optional<String> nearest = known.stream()
                 .min(Comparator.<String>comparingInt(each -> distance(word, each))
