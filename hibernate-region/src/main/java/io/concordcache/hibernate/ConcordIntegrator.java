@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import io.concordcache.hibernate.compat.DeleteListenerAdapter;
 import io.concordcache.hibernate.compat.HitRepairListener;
 import io.concordcache.hibernate.config.MicroProfileSettings;
+import io.concordcache.hibernate.config.MisplacedSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
@@ -58,6 +59,10 @@ public final class ConcordIntegrator implements Integrator {
                     .forEach(application -> application.checkDefaultStore(settings));
         }
         regions.integrate(metadata, sessionFactory);
+        if (!RegionFactorySelector.namesStore(settings)) {
+            MisplacedSettings.find(settings, regions.connection().storeSettings())
+                    .ifPresent(LOG::warn);
+        }
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory factory) {

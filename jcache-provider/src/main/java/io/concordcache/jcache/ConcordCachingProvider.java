@@ -162,6 +162,7 @@ public final class ConcordCachingProvider implements CachingProvider {
         } catch (ConfigurationException e) {
             throw new CacheException(e.getMessage(), e);
         }
+        SettingsLoader.warnOfUnreadFiles(uri, loader, settings);
         try {
             NodeRegistry.Node node =
                     NodeRegistry.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());

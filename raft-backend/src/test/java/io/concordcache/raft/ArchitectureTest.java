@@ -238,9 +238,11 @@ class ArchitectureTest {
     static final ArchRule BEANS_USE_THE_STORE_SPI = uses("management", "store");
 
     @ArchTest
-    static final ArchRule ONLY_THE_FILE_READER_IMPORTS_YAML = noClasses()
+    static final ArchRule ONLY_THE_FILE_READERS_IMPORT_YAML = noClasses()
             .that()
             .doNotHaveFullyQualifiedName(R + "config.ConfigFile")
+            .and()
+            .doNotHaveFullyQualifiedName(R + "config.SpringBootFiles")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.snakeyaml..");

@@ -8,6 +8,7 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.Configuration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -78,6 +79,12 @@ public class ConcordAutoConfiguration {
     @Bean
     SmartInitializingSingleton concordChecksCacheVariables(ConcordCacheManager manager, CacheVariableCheck variables) {
         return () -> manager.openCacheNames().forEach(variables::check);
+    }
+
+    @Bean
+    SmartInitializingSingleton concordChecksUse(
+            ConfigurableListableBeanFactory beans, Environment environment, ConcordSettings settings) {
+        return () -> UnusedStoreCheck.run(beans, environment, settings);
     }
 
     @Bean

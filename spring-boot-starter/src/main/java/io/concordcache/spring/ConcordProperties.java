@@ -195,7 +195,9 @@ final class ConcordProperties {
                 : Stream.empty();
     }
 
-    private @Nullable URI file() {
+    /** Returns the file that {@code spring.cache.jcache.config} names, or null. */
+    @Nullable
+    URI file() {
         Resource file =
                 binder.bind("spring.cache.jcache.config", Resource.class).orElse(null);
         try {

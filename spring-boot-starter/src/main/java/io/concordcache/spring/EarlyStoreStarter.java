@@ -3,6 +3,7 @@ package io.concordcache.spring;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.SettingsLoader;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -50,7 +51,10 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
     }
 
     private ConcordSettings read(Consumer<Properties> change) {
-        return new ConcordProperties(environment).settings(loader, change);
+        ConcordProperties properties = new ConcordProperties(environment);
+        ConcordSettings settings = properties.settings(loader, change);
+        SettingsLoader.warnOfUnreadFiles(properties.file(), loader, settings);
+        return settings;
     }
 
     /** Returns the application's settings, after its customizers have run. */

@@ -184,6 +184,25 @@ public final class SettingsLoader {
         return settings;
     }
 
+    /**
+     * Warns once of each file on an application's class path whose settings its node lacks, although they seem to be meant for it. Call it for a
+     * node that is about to open.
+     *
+     * @param uri the URI from which the settings were loaded; null means {@link #DEFAULT_URI}
+     */
+    public static void warnOfUnreadFiles(@Nullable URI uri, ClassLoader application, ConcordSettings settings) {
+        if (uri == null || uri.equals(DEFAULT_URI)) {
+            UnreadFileCheck.warn(
+                    application,
+                    settings.effective().stream()
+                            .filter(each -> each.origin().source() != Origin.Source.DEFAULT)
+                            .map(EffectiveSetting::key)
+                            .collect(Collectors.toSet()));
+        } else if (uri.toString().contains("concord.y")) {
+            UnreadFileCheck.onFileNamed(application);
+        }
+    }
+
     /** Expands the home directory and variables in the values that are paths. */
     void expandPaths(Map<String, RawValue> byKey) {
         PathExpander expander = new PathExpander(environment, systemProperties);

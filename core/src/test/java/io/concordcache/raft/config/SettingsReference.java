@@ -74,7 +74,7 @@ final class SettingsReference {
 
             Each form accepts a query: `concord:local?durability=disk&directory=/var/lib/concord`. Write `%26` for `&`, \
             `%23` for `#`, `%25` for `%`, `%20` for a space. No file is read unless the URI names it: a \
-            `concord.yaml` that happens to be on the class path has no effect.
+            `concord.yaml` that happens to be on the class path has no effect, and a node without settings warns of it.
 
             `CacheManager.getURI()` returns the URI as written, unless it contains `,`, `=`, `?` or `*`. Tools \
             such as Micrometer build MBean names from the URI, where these characters are special, so they are \

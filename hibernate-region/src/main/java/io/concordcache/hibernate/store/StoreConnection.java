@@ -145,6 +145,7 @@ public final class StoreConnection implements AutoCloseable {
             ConcordSettings ofUri = SettingsLoader.ofThisProcess()
                     .withMicroProfileConfig(MicroProfileSettings.applicationClassLoader())
                     .load(settings.uri(), loader, null);
+            SettingsLoader.warnOfUnreadFiles(settings.uri(), MicroProfileSettings.applicationClassLoader(), ofUri);
             // Two session factories may use different databases, so they share a store only if they name it.
             Object owner = settings.hasExplicitUri() || !NodeRegistry.canBePrivate(ofUri.node()) ? null : new Object();
             NodeRegistry.Node node = owner == null
@@ -156,6 +157,11 @@ public final class StoreConnection implements AutoCloseable {
         } catch (ConfigurationException | StartException e) {
             throw new CacheException(RegionSettings.PREFIX + "uri=" + settings.uri() + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the settings with which the store was opened; the defaults if they are unknown. */
+    public ConcordSettings storeSettings() {
+        return storeSettings;
     }
 
     public CacheStore store() {
