@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.annotations.MethodKey;
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.MicroProfileApplication;
 import io.concordcache.raft.log.LogLines;
@@ -109,6 +110,20 @@ class DefaultManagerTest {
                             .addBeanClasses(Quotes.class)
                             .addExtensions(new CacheAnnotationsExtension(), new DefaultManagerExtension(), new Adding())
                             .initialize());
+        }
+    }
+
+    /** Weld returns its proxy in place of the instance, so {@code unwrap} on the proxy fails. */
+    @Test
+    void theManualsFormUnwrapsAnInjectedManager() {
+        try (SeContainer started = Container.WELD.start(Quotes.class)) {
+            CacheManager manager = started.select(CacheManager.class).get();
+            ConcordCacheManager concord = manager.getCachingProvider()
+                    .getCacheManager(manager.getURI(), manager.getClassLoader())
+                    .unwrap(ConcordCacheManager.class);
+            assertThat(concord.getProperties())
+                    .isEqualTo(manager.getProperties())
+                    .isNotEmpty();
         }
     }
 
