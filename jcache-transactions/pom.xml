@@ -24,6 +24,16 @@
       <artifactId>cache-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-serialization</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

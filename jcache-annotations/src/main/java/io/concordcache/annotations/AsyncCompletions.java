@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs actions when asynchronous results complete. Thread-safe. */
 final class AsyncCompletions implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(AsyncCompletions.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(AsyncCompletions.class);
     private static final long MIN_POLL_MILLIS = 1;
     private static final long MAX_POLL_MILLIS = 50;
     private static final long CLOSE_TIMEOUT_SECONDS = 2;

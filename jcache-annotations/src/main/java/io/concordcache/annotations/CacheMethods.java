@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.reflect.MethodNames;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * blocks while its cache operations and its method do.
  */
 public final class CacheMethods implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheMethods.class);
 
     private final Components components;
     private final MethodMeters meters;

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheFailures;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The lock of {@link ComputeOnce.Scope#CLUSTER}: an expiring entry in a second cache, which any provider can hold. */
 final class ClusterComputeLock {
-    private static final System.Logger LOG = System.getLogger(SingleFlight.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(SingleFlight.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

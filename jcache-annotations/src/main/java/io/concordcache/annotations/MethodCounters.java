@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.reflect.MethodNames;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import javax.management.ObjectName;
 
 /** The built-in per-method counters, each registered as an MXBean. Thread-safe. */
 final class MethodCounters implements MethodMeters, AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(MethodCounters.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(MethodCounters.class);
 
     private final Map<ObjectName, Counter> registered = new ConcurrentHashMap<>();
     private final List<Counter> all = new CopyOnWriteArrayList<>();

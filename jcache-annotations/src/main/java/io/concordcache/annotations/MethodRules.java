@@ -6,6 +6,7 @@ import io.concordcache.annotations.ClassModel.OnceModel;
 import io.concordcache.annotations.ClassModel.ParameterModel;
 import io.concordcache.annotations.ClassModel.Shape;
 import io.concordcache.annotations.ClassModel.TypeModel;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class MethodRules {
             "Mark the parameters that determine the result with @CacheKey, implement an equals method that compares fields,"
                     + " or specify a cacheKeyGenerator";
 
-    private static final System.Logger LOG = System.getLogger(MethodRules.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(MethodRules.class);
 
     private static final String FUTURE = "java.util.concurrent.Future";
     private static final String STAGE = "java.util.concurrent.CompletionStage";

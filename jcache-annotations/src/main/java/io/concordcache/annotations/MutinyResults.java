@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -29,7 +30,7 @@ final class MutinyResults {
         Class<?> resolved = Uni.createFrom().item(true).getClass();
         if (resolved.isInstance(Uni.createFrom().item(() -> true))
                 || !resolved.isInstance(Uni.createFrom().voidItem())) {
-            System.getLogger(CacheMethods.class.getName())
+            SystemLoggers.of(CacheMethods.class)
                     .log(
                             System.Logger.Level.WARNING,
                             "This version of Mutiny, or a UniInterceptor, hides whether a Uni already has its item. A method that returns one changes its cache only when it is subscribed to.");

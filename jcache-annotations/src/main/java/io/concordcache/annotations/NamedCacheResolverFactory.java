@@ -2,6 +2,7 @@ package io.concordcache.annotations;
 
 import io.concordcache.annotations.AnnotationSettings.CreateCaches;
 import io.concordcache.annotations.reflect.MethodNames;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class NamedCacheResolverFactory implements CacheResolverFactory {
-    private static final System.Logger LOG = System.getLogger(NamedCacheResolverFactory.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(NamedCacheResolverFactory.class);
 
     private final Supplier<CacheManager> manager;
     private final CreateCaches create;

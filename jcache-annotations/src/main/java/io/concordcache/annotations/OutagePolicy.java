@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class OutagePolicy {
-    private static final System.Logger LOG = System.getLogger(OutagePolicy.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(OutagePolicy.class);
 
     private final AnnotationSettings.OnUnavailable choice;
     private final @Nullable Duration readTimeout;

@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.key.LenientRecords;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An annotated method together with its key generator, resolvers and meter. Thread-safe. */
 final class ResolvedMethod<A extends Annotation> {
-    private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheMethods.class);
 
     final CacheMethod<A> method;
     final CacheResolver resolver;

@@ -35,6 +35,7 @@ class ArchitectureTest {
                     "io.smallrye.mutiny..",
                     "io.vertx.core",
                     "org.eclipse.microprofile.config",
+                    "io.concordcache.raft.log.backend",
                     "io.concordcache.raft.marshal.inspect",
                     "io.concordcache.raft.text",
                     "io.concordcache.transactions",

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * those keys before the first commit, and holds them until it completes. Confined to the calling thread.
  */
 public final class AnnotatedCall {
-    private static final System.Logger LOG = System.getLogger(AnnotatedCall.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(AnnotatedCall.class);
 
     /** What the adapter knows about the method. */
     public interface Description {

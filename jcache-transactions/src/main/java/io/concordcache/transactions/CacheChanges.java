@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
 final class CacheChanges {
-    private static final System.Logger LOG = System.getLogger(CacheTransaction.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheTransaction.class);
 
     /** Further loads are not cached, so that a batch job cannot fill the heap. */
     private static final long MAX_LOADED_BYTES = 32 << 20;

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * store is available. A null key stands for all entries. Thread-safe; methods block.
  */
 public abstract class CacheTarget {
-    private static final System.Logger LOG = System.getLogger(CacheTarget.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheTarget.class);
 
     /** What an annotated method does with a value that the cache rejects. */
     public enum OnUnstorable {
@@ -361,7 +362,9 @@ public abstract class CacheTarget {
     }
 
     public final void warnOfUncacheable(Throwable cause) {
-        warnOfUncacheable(cause.getMessage());
+        boolean suitsJson = CacheFailures.HAS_CONCORD && ConcordAccessLimits.isUnserializableValue(cause);
+        warnOfUncacheable(cause.getMessage()
+                + (suitsJson ? ". To store such values as JSON, set concord.caches." + name + ".marshaller=json" : ""));
     }
 
     private void warnOfUncacheable(@Nullable String cause) {

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * end. Methods block for the store.
  */
 public final class CacheTransaction {
-    private static final System.Logger LOG = System.getLogger(CacheTransaction.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheTransaction.class);
 
     /** A lock is renewed when it is older than 10 s, and expires after 30 s. */
     private static final long RENEWAL_SECONDS = 11;

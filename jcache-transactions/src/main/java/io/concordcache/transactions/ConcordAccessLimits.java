@@ -5,6 +5,7 @@ import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.store.RequestRejectedException;
+import java.io.NotSerializableException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,12 @@ final class ConcordAccessLimits {
                 && ((failure.getCause() instanceof MarshalException marshal && MarshalInternals.isOfValueWrite(marshal))
                         || (failure.getCause() instanceof RequestRejectedException rejected
                                 && rejected.reason() == RequestRejectedException.Reason.VALUE_TOO_LARGE));
+    }
+
+    static boolean isUnserializableValue(Throwable failure) {
+        return isUnstorableValue(failure)
+                && failure.getCause() instanceof MarshalException marshal
+                && marshal.getCause() instanceof NotSerializableException;
     }
 
     /** Returns whether the cache's settings ask for this failure. */

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -228,7 +229,7 @@ public final class GuardedLoad {
 
     public static void warnOfAsynchronousRefresh(String cache, AtomicBoolean hasWarned) {
         if (!hasWarned.get() && hasWarned.compareAndSet(false, true)) {
-            System.getLogger(GuardedLoad.class.getName())
+            SystemLoggers.of(GuardedLoad.class)
                     .log(
                             System.Logger.Level.WARNING,
                             "The setting refresh-after of the cache '" + cache

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * task gets one of {@value #MAX_RESERVED} reserved threads, and a lasting standstill is logged. Submitting takes no lock. Thread-safe.
  */
 public final class StarvationGuard implements Executor {
-    private static final System.Logger LOG = System.getLogger(StarvationGuard.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(StarvationGuard.class);
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(1);

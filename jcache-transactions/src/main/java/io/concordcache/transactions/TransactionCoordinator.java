@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the transactions of one application with the annotated calls in which they run. Thread-safe; call it on the transaction's thread. */
 public final class TransactionCoordinator {
-    private static final System.Logger LOG = System.getLogger(TransactionCoordinator.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(TransactionCoordinator.class);
 
     private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
 

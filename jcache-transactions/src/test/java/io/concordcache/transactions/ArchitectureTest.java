@@ -17,5 +17,10 @@ class ArchitectureTest {
             .haveNameNotMatching(".*\\.ConcordAccess.*")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "javax.cache..", "org.jspecify..", "io.concordcache.transactions");
+            .resideInAnyPackage(
+                    "java..",
+                    "javax.cache..",
+                    "org.jspecify..",
+                    "io.concordcache.raft.log.backend",
+                    "io.concordcache.transactions");
 }

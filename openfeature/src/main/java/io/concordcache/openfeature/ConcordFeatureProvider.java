@@ -12,6 +12,7 @@ import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
 import dev.openfeature.sdk.exceptions.ProviderNotReadyError;
 import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.function.Function;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * An OpenFeature provider that reads flags from a Concord cache. The key is the flag's name; the value is a string such
@@ -38,7 +40,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     /** The name of the default flag cache. */
     public static final String DEFAULT_CACHE = "flags";
 
-    private static final System.Logger LOG = System.getLogger(ConcordFeatureProvider.class.getName());
+    private static final Logger LOG = Log.of(ConcordFeatureProvider.class);
     private static final String STALE = "STALE";
 
     private final CacheManager manager;
@@ -195,12 +197,10 @@ public final class ConcordFeatureProvider extends EventProvider {
                 && !warnedFlags.contains(key)
                 && !Objects.equals(resolved.value(), strictValue(flag, context))
                 && warnedFlags.add(key)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Flag '" + key + "' selected the variant '" + resolved.variant()
-                            + "' only because the context lacks"
-                            + " an attribute that its rule compares. Give the attribute a default, as in {\"var\": [\"age\", 99]},"
-                            + " or create the provider with MissingAttributes.STRICT");
+            LOG.warn("Flag '" + key + "' selected the variant '" + resolved.variant()
+                    + "' only because the context lacks"
+                    + " an attribute that its rule compares. Give the attribute a default, as in {\"var\": [\"age\", 99]},"
+                    + " or create the provider with MissingAttributes.STRICT");
         }
         return resolved;
     }

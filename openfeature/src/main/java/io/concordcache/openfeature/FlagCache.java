@@ -10,6 +10,7 @@ import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ReadLevel;
@@ -30,13 +31,14 @@ import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A provider's flag cache. Keeps the cache open and observed across outages and destruction, even while no flag is
  * evaluated. Thread-safe.
  */
 final class FlagCache implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(ConcordFeatureProvider.class.getName());
+    private static final Logger LOG = Log.of(ConcordFeatureProvider.class);
     private static final long RETRY_MILLIS = 1_000;
 
     /** The events that a provider reports to the SDK. */
@@ -135,10 +137,10 @@ final class FlagCache implements AutoCloseable {
             return; // evaluations report it
         }
         if (info != null && info.definition().isEvictableForBudget()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "The flag cache ''{0}'' is bounded, so flags may be evicted when the store nears memory.max; run"
-                            + " ''concord cache alter {0} --max-entries unlimited --max-bytes unlimited''",
+            LOG.warn(
+                    "The flag cache '{}' is bounded, so flags may be evicted when the store nears memory.max; run"
+                            + " 'concord cache alter {} --max-entries unlimited --max-bytes unlimited'",
+                    handle.name(),
                     handle.name());
         }
     }

@@ -32,5 +32,6 @@ class ArchitectureTest {
                     "com.google.gson..",
                     "javax.cache..",
                     "org.jspecify..",
+                    "org.slf4j",
                     "java..");
 }

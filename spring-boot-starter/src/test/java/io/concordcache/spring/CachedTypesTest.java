@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheRejectedException;
-import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.contract.Cluster;
+import io.concordcache.spring.contract.StarterWarnings;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -144,7 +144,7 @@ class CachedTypesTest {
             assertTypesAreDeclaredBeforeTheFirstCall(context.getBean(CacheManager.class));
             assertAllAreCached(reports);
             assertThat(Report.reads).isZero();
-            try (LogLines log = new LogLines("io.concordcache")) {
+            try (StarterWarnings log = new StarterWarnings("io.concordcache")) {
                 assertThat(reports.untyped()).isInstanceOf(Report.class);
                 assertThat(log.all()).anyMatch(line -> line.contains("not cached") && line.contains("not declared"));
             }

@@ -2,7 +2,7 @@ package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.log.LogLines;
+import io.concordcache.spring.contract.StarterWarnings;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -127,7 +127,7 @@ class UnusualKeysAndValuesTest {
                 .withPropertyValues(
                         "concord.caches.default.marshaller=json", "concord.serialization.single-node=reject")
                 .run(context -> {
-                    try (LogLines log = new LogLines("io.concordcache")) {
+                    try (StarterWarnings log = new StarterWarnings("io.concordcache")) {
                         test.accept(context.getBean(Service.class));
                         log.all().stream()
                                 .filter(line -> line.contains("results"))

@@ -2,12 +2,14 @@ package io.concordcache.raft.jdbc;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.log.Log;
 import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
 
 /**
  * Detects connections to read replicas, among the connections of one logical database. Thread-safe.
@@ -16,7 +18,7 @@ import java.util.function.LongSupplier;
  * physical connection, if the {@link ProbePoint} allows it; other databases get no statement.
  */
 public final class ReplicaDetector {
-    private static final System.Logger LOG = System.getLogger(ReplicaDetector.class.getName());
+    private static final Logger LOG = Log.of(ReplicaDetector.class);
 
     /** Weak, because probes refer to the classes of their drivers. Guarded by the class. */
     private static WeakReference<Cache<Connection, ServerProbe>> sharedProbes = new WeakReference<>(newProbes());
@@ -117,7 +119,7 @@ public final class ReplicaDetector {
             }
             return new Observation(probe.server(driver, point, nanoClock.getAsLong()), probe.isReadOnly(driver, point));
         } catch (SQLException | ReflectiveOperationException | RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "A connection could not be inspected", e);
+            LOG.debug("A connection could not be inspected", e);
             return new Observation(ServerProbe.Server.UNKNOWN, false);
         }
     }

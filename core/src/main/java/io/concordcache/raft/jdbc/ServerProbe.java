@@ -1,5 +1,6 @@
 package io.concordcache.raft.jdbc;
 
+import io.concordcache.raft.log.Log;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -13,12 +14,13 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Asks one physical connection about its server, and remembers the answer. Holds no reference to the connection. Thread-safe. */
 final class ServerProbe {
     static final long VALIDITY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final System.Logger LOG = System.getLogger(ServerProbe.class.getName());
+    private static final Logger LOG = Log.of(ServerProbe.class);
 
     /** After this many failures in a row, the server is taken not to support the query. */
     private static final int MAX_FAILURES = 3;
@@ -123,7 +125,7 @@ final class ServerProbe {
             }
             next = new Answer(server, nowNanos, 0);
         } catch (SQLException e) {
-            LOG.log(System.Logger.Level.DEBUG, "The database did not report whether it is a replica", e);
+            LOG.debug("The database did not report whether it is a replica", e);
             next = new Answer(unanswered, nowNanos, last == null ? 1 : last.failures + 1);
         }
         answers.set(slot, next);

@@ -3,6 +3,7 @@ package io.concordcache.annotations.cdi;
 import io.concordcache.annotations.ClassModel;
 import io.concordcache.annotations.MethodRules;
 import io.concordcache.annotations.reflect.MethodNames;
+import io.concordcache.raft.log.backend.SystemLoggers;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -25,7 +26,7 @@ import javax.cache.annotation.CacheResult;
 
 /** The portable extension that enables the cache annotations in CDI Full containers. */
 public class CacheAnnotationsExtension implements Extension {
-    private static final System.Logger LOG = System.getLogger(CacheAnnotationsExtension.class.getName());
+    private static final System.Logger LOG = SystemLoggers.of(CacheAnnotationsExtension.class);
 
     private final List<Class<?>> ownClasses = BeanClasses.all();
     private final Set<String> problems = new LinkedHashSet<>();

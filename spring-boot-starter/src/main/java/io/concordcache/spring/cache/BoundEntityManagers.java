@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.log.Log;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.PersistenceContexts;
 import jakarta.persistence.EntityManager;
@@ -36,8 +37,7 @@ final class BoundEntityManagers implements PersistenceContexts {
                     status = Status.UNMANAGED;
                 }
             } catch (RuntimeException e) {
-                System.getLogger(getClass().getName())
-                        .log(System.Logger.Level.DEBUG, "An entity manager could not be inspected", e);
+                Log.of(getClass()).debug("An entity manager could not be inspected", e);
             }
         }
         return status;

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.jdbc.ServerRole;
+import io.concordcache.raft.log.Log;
 import io.concordcache.spring.compat.LazyConnections;
 import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -23,7 +25,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Decides which connections of an application's data sources lead to read replicas. Loaded only with Spring JDBC. Thread-safe. */
 final class ReplicaSources {
-    private static final System.Logger LOG = System.getLogger(ReplicaSources.class.getName());
+    private static final Logger LOG = Log.of(ReplicaSources.class);
     private static final long SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Sample(boolean isReplica, long nanos) {}
@@ -66,7 +68,7 @@ final class ReplicaSources {
                 var unused = detector.isReplica(
                         connection instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : connection);
             } catch (SQLException | RuntimeException e) {
-                LOG.log(System.Logger.Level.DEBUG, "The primary database is unknown until the first write", e);
+                LOG.debug("The primary database is unknown until the first write", e);
             }
         });
     }
@@ -118,7 +120,7 @@ final class ReplicaSources {
         try (Connection connection = pool.getConnection()) {
             isReplica = roleOf(root, connection, ProbePoint.AFTER_BEGIN) != ServerRole.PRIMARY;
         } catch (SQLException | RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "A target of a routing data source could not be inspected", e);
+            LOG.debug("A target of a routing data source could not be inspected", e);
         }
         samples.put(pool, new Sample(isReplica, System.nanoTime()));
         return isReplica;

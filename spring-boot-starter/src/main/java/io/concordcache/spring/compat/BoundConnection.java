@@ -1,6 +1,7 @@
 package io.concordcache.spring.compat;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -20,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param holder Spring's resource, which lasts for a transaction, or with open-in-view for a request
  */
 public record BoundConnection(Object holder, @Nullable DataSource source, Connection connection) {
-    private static final System.Logger LOG = System.getLogger(BoundConnection.class.getName());
+    private static final Logger LOG = Log.of(BoundConnection.class);
 
     /** Returns those that are in use. Acquires none, and never throws. */
     public static List<BoundConnection> all() {
@@ -32,7 +34,7 @@ public record BoundConnection(Object holder, @Nullable DataSource source, Connec
                     all.add(bound);
                 }
             } catch (SQLException | RuntimeException | LinkageError e) {
-                LOG.log(System.Logger.Level.DEBUG, "The connection of a transaction could not be inspected", e);
+                LOG.debug("The connection of a transaction could not be inspected", e);
             }
         });
         return all;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -171,7 +170,7 @@ class OutageTest {
         TransactionTemplate transactions = new TransactionTemplate(client.bean(PlatformTransactionManager.class));
         Runnable evict = () -> assertThatThrownBy(() -> client.evict(Style.VALUE, newKey()))
                 .isInstanceOf(CacheUnavailableException.class);
-        try (LogLines log = new LogLines("io.concordcache.transactions")) {
+        try (StarterWarnings log = new StarterWarnings("io.concordcache.transactions")) {
             transactions.executeWithoutResult(status -> {
                 evict.run();
                 status.setRollbackOnly();

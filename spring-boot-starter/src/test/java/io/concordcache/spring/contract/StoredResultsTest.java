@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.reflect.Proxy;
@@ -257,9 +256,12 @@ class StoredResultsTest {
 
         @Test
         void thereIsOneWarning() {
-            try (LogLines log = new LogLines("io.concordcache.transactions")) {
+            try (StarterWarnings log = new StarterWarnings("io.concordcache.transactions")) {
                 unstorable.forEach(value -> methods.getWarned(newKey(), value));
-                assertThat(log.all()).singleElement().asString().contains("'warned'", "java.io.Serializable");
+                assertThat(log.all())
+                        .singleElement()
+                        .asString()
+                        .contains("'warned'", "java.io.Serializable", "concord.caches.warned.marshaller=json");
             }
         }
 

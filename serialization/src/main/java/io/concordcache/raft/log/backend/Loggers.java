@@ -24,6 +24,10 @@ public final class Loggers {
         return Provider.IS_THERE ? LoggerFactory.getLogger(name) : new JdkLogger(name);
     }
 
+    static boolean hasProvider() {
+        return Provider.IS_THERE;
+    }
+
     /** Looks up the provider once, as SLF4J does. */
     private static final class Provider {
         static final boolean IS_THERE = find();
