@@ -13,9 +13,6 @@ import org.springframework.core.env.Environment;
 
 /** Warns if an application configures a cluster or caches that nothing uses, because Spring Boot has backed off from another cache manager bean. */
 final class UnusedStoreCheck {
-    /** The prefix of the starter's bean names. */
-    private static final String OWN = "concord";
-
     private static final String TYPE = "spring.cache.type";
 
     private UnusedStoreCheck() {}
@@ -51,9 +48,18 @@ final class UnusedStoreCheck {
     private static boolean isDeliberate(ConfigurableListableBeanFactory beans, Environment environment) {
         String type = environment.getProperty(TYPE, "").strip();
         return (!type.isEmpty() && !type.equalsIgnoreCase("jcache"))
+                || Boolean.parseBoolean(
+                        environment.getProperty("spring.main.lazy-initialization")) // its users are unknown
                 || StarterSwitches.enablesHibernate(environment)
                 || environment.containsProperty("spring.jpa.properties.hibernate.cache.region.factory_class")
                 || Stream.of(beans.getDependentBeans("concordCacheManager"))
-                        .anyMatch(name -> !name.startsWith(OWN) || name.startsWith(OWN + "Session"));
+                        .anyMatch(name -> !isInfrastructure(beans, name));
+    }
+
+    private static boolean isInfrastructure(ConfigurableListableBeanFactory beans, String name) {
+        return name.startsWith("concord")
+                && beans.containsBeanDefinition(name)
+                && String.valueOf(beans.getBeanDefinition(name).getFactoryBeanName())
+                        .startsWith("io.concordcache.spring.Concord");
     }
 }

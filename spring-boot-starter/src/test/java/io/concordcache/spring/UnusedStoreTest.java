@@ -33,7 +33,7 @@ class UnusedStoreTest {
 
     static class UsingJCache {
         @Bean
-        String limiter(ConcordCacheManager manager) {
+        String concordLimiter(ConcordCacheManager manager) {
             return manager.getURI().toString();
         }
     }

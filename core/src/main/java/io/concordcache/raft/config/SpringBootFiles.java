@@ -12,13 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Finds Concord's keys in the configuration files on the class path of a Spring Boot application, without Spring. */
 final class SpringBootFiles {
@@ -66,13 +62,11 @@ final class SpringBootFiles {
                     properties.load(in);
                     names.addAll(properties.stringPropertyNames());
                 } else {
-                    new Compose(LoadSettings.builder().build())
-                            .composeAllFromInputStream(in)
-                            .forEach(document -> addNames("", document, 0, names));
+                    YamlNames.addAll(in, names);
                 }
             }
-        } catch (IOException | IllegalArgumentException | YamlEngineException e) {
-            return Set.of(); // Spring Boot reports an invalid file
+        } catch (IOException | RuntimeException | NoClassDefFoundError e) {
+            return Set.of(); // Spring Boot reports an invalid file, and only a warning is lost without the YAML library
         }
         Set<String> keys = new TreeSet<>();
         for (String name : names) {
@@ -83,15 +77,25 @@ final class SpringBootFiles {
         return keys;
     }
 
-    private static void addNames(String section, Node node, int depth, List<String> names) {
-        if (!(node instanceof MappingNode mapping)) {
-            names.add(section);
-        } else if (depth <= MAX_DEPTH) {
-            for (NodeTuple entry : mapping.getValue()) {
-                if (entry.getKeyNode() instanceof ScalarNode key) {
-                    String name = section.isEmpty() ? key.getValue() : section + "." + key.getValue();
-                    addNames(name, entry.getValueNode(), depth + 1, names);
-                }
+    /** A class of its own, so that the library is loaded only for a YAML file. */
+    private static final class YamlNames {
+        private YamlNames() {}
+
+        static void addAll(InputStream in, List<String> names) {
+            new Load(LoadSettings.builder().build())
+                    .loadAllFromInputStream(in)
+                    .forEach(document -> add("", document, 0, names));
+        }
+
+        private static void add(String section, @Nullable Object node, int depth, List<String> names) {
+            if (!(node instanceof Map<?, ?> mapping)) {
+                names.add(section);
+            } else if (depth <= MAX_DEPTH) {
+                mapping.forEach((key, value) -> {
+                    if (key instanceof String name) {
+                        add(section.isEmpty() ? name : section + "." + name, value, depth + 1, names);
+                    }
+                });
             }
         }
     }

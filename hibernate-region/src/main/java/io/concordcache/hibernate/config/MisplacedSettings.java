@@ -29,10 +29,7 @@ public final class MisplacedSettings {
         List<String> names = new ArrayList<>();
         List<String> query = new ArrayList<>();
         List<String> lines = new ArrayList<>();
-        new TreeMap<>(properties).forEach((name, value) -> {
-            if (!name.startsWith(PREFIX) || System.getProperty(name) != null) {
-                return;
-            }
+        candidates(properties).forEach((name, value) -> {
             String key = name.substring(PREFIX.length());
             String own = key.startsWith(HIBERNATE) ? key.substring(HIBERNATE.length()) : "";
             KnownSetting setting = settingOf(key);
@@ -55,6 +52,20 @@ public final class MisplacedSettings {
                 ? Optional.empty()
                 : Optional.of("These properties have no effect among Hibernate's: " + String.join(", ", names)
                         + ". Replace them with:" + System.lineSeparator() + String.join(System.lineSeparator(), lines));
+    }
+
+    /** Despite their declared type, Hibernate's properties may have any keys. */
+    private static Map<String, Object> candidates(Map<?, ?> properties) {
+        Map<String, Object> candidates = new TreeMap<>();
+        properties.forEach((key, value) -> {
+            if (key instanceof String name
+                    && name.startsWith(PREFIX)
+                    && value != null
+                    && System.getProperty(name) == null) {
+                candidates.put(name, value);
+            }
+        });
+        return candidates;
     }
 
     private static @Nullable KnownSetting settingOf(String key) {

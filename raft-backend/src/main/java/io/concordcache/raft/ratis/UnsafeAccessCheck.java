@@ -11,7 +11,11 @@ public final class UnsafeAccessCheck {
 
     private UnsafeAccessCheck() {}
 
-    /** @throws StartException if the JVM denies memory access through {@code sun.misc.Unsafe} */
+    /**
+     * Initializes Protobuf on the calling thread.
+     *
+     * @throws StartException if the JVM denies memory access through {@code sun.misc.Unsafe}
+     */
     public static void run() {
         if (Runtime.version().feature() < FIRST_JDK) {
             return;

@@ -4,6 +4,7 @@ import java.text.MessageFormat;
 import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /** Adapts an SLF4J logger to the JDK's logger interface. It uses only methods that SLF4J 1.7 has too. */
 final class Slf4jSystemLogger implements System.Logger {
@@ -14,7 +15,9 @@ final class Slf4jSystemLogger implements System.Logger {
     }
 
     static System.Logger of(String name) {
-        return Loggers.hasProvider() ? new Slf4jSystemLogger(Loggers.of(name)) : System.getLogger(name);
+        Logger logger = Loggers.hasProvider() ? Loggers.of(name) : NOPLogger.NOP_LOGGER;
+        // SLF4J 1.7 reveals only in this way that it has no provider.
+        return logger instanceof NOPLogger ? System.getLogger(name) : new Slf4jSystemLogger(logger);
     }
 
     @Override
