@@ -255,7 +255,9 @@ public final class ClassFilter {
     static boolean rejectsNewClass(MarshalException failure) {
         boolean isNew = false;
         for (Class<?> type : Objects.requireNonNullElse(failure.refusedClasses, List.<Class<?>>of())) {
-            isNew |= !REJECTED.get(type).getAndSet(true);
+            // The use of hibernate-jcache has a warning of its own.
+            isNew |= !MarshalInternals.isOfHibernateCache(type)
+                    && !REJECTED.get(type).getAndSet(true);
         }
         return isNew;
     }
