@@ -23,6 +23,7 @@ final class Database {
                 .applySetting("hibernate.cache.concord.max-entries", "unlimited")
                 // end::settings[]
                 .applySetting("hibernate.cache.concord.read-timeout", "off") // keeps the SQL counts repeatable
+                .applySetting("hibernate.cache.concord.await-unlock", "true") // so does this, across JVMs
                 .applySetting("hibernate.connection.url", url)
                 .applySetting("hibernate.hbm2ddl.auto", "update")
                 .applySetting("hibernate.generate_statistics", "true")
