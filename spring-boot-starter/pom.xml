@@ -449,6 +449,11 @@
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-cache-test</artifactId>
+                  <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-data-jpa-test</artifactId>
                   <version>${spring-boot.version}</version>
                 </additionalClasspathDependency>

@@ -3,7 +3,6 @@ package io.concordcache.spring;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.log.Log;
 import java.util.Objects;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -35,32 +34,15 @@ public class ConcordJpaSliceAutoConfiguration {
     /** For Spring. */
     public ConcordJpaSliceAutoConfiguration() {}
 
-    /** The other properties may name hosts and files that exist only in production. */
     @Bean
     ConcordSettings concordSliceSettings(ConfigurableApplicationContext context) {
-        ConcordSettings configured = new ConcordProperties(context.getEnvironment())
-                .settings(loaderOf(context), found -> found.keySet().removeIf(key -> !concernsCaches(key.toString())));
-        return new ConcordSettings(
-                ConcordSettings.defaults().node(),
-                configured.caches(),
-                configured.serializationAllow(),
-                configured.serializationFilter(),
-                configured.singleNodeFilter(),
-                configured.maxDepth(),
-                configured.effective(),
-                configured.application());
-    }
-
-    private static boolean concernsCaches(String key) {
-        return key.startsWith("concord.caches.") || key.startsWith("concord.serialization.");
+        return new SliceSettings()
+                .read(new ConcordProperties(context.getEnvironment()), loaderOf(context), unchanged -> {});
     }
 
     @Bean
     @Fallback
     ConcordCacheManager concordSliceCacheManager(ConcordSettings settings, ConfigurableApplicationContext context) {
-        Log.of(ConcordJpaSliceAutoConfiguration.class)
-                .info(
-                        "This test slice has a private store; for the configured one, add @ImportAutoConfiguration(ConcordAutoConfiguration.class)");
         return ConcordCachingProvider.opening(settings, loaderOf(context));
     }
 

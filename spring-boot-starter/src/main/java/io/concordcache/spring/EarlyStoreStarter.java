@@ -31,6 +31,7 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
     private final List<ConcordCacheManager> spares = new CopyOnWriteArrayList<>();
     private ClassLoader loader = EarlyStoreStarter.class.getClassLoader();
     private @Nullable ConcordSettings early;
+    private boolean isSlice;
 
     /** @param customizer the type of beans that change settings */
     EarlyStoreStarter(ConfigurableEnvironment environment, Class<?> customizer) {
@@ -41,6 +42,7 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         loader = Objects.requireNonNullElse(factory.getBeanClassLoader(), loader);
+        isSlice = factory.getBeanNamesForType(SliceSettings.class, true, false).length > 0;
         // Ahead-of-time processing creates no beans, and must not join the application's cluster.
         boolean isBuild = SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
         if (!isBuild && factory.getBeanNamesForType(customizer, true, false).length == 0) {
@@ -52,6 +54,9 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
 
     private ConcordSettings read(Consumer<Properties> change) {
         ConcordProperties properties = new ConcordProperties(environment);
+        if (isSlice) {
+            return new SliceSettings().read(properties, loader, change);
+        }
         ConcordSettings settings = properties.settings(loader, change);
         SettingsLoader.warnOfUnreadFiles(properties.file(), loader, settings);
         return settings;

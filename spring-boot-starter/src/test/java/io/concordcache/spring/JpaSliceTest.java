@@ -6,6 +6,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.annotation.Annotation;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import net.bytebuddy.ByteBuddy;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -51,6 +54,34 @@ class JpaSliceTest {
     @ImportAutoConfiguration(ConcordAutoConfiguration.class)
     public static class SliceWithConfiguredStore extends Slice {}
 
+    @EnableCaching
+    static class Quotes {
+        private int calls;
+
+        @Cacheable("quotes")
+        public String quote(String item) {
+            return item + ++calls;
+        }
+    }
+
+    @ContextConfiguration(classes = Quotes.class)
+    public static class CachingSlice extends Slice {}
+
+    @ImportAutoConfiguration(ConcordAutoConfiguration.class)
+    public static class CachingSliceWithConfiguredStore extends CachingSlice {}
+
+    /** Returns {@code @AutoConfigureCache(cacheProvider = JCACHE)}, which each {@link CachingSlice} gets. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the enum's package depends on the version of Spring Boot
+    private static AnnotationDescription jcache() throws ReflectiveOperationException {
+        Class<? extends Annotation> annotation = Class.forName("org.springframework.boot."
+                        + (Boot.is4() ? "cache.test.autoconfigure" : "test.autoconfigure.core") + ".AutoConfigureCache")
+                .asSubclass(Annotation.class);
+        Class provider = annotation.getMethod("cacheProvider").getReturnType();
+        return AnnotationDescription.Builder.ofType(annotation)
+                .define("cacheProvider", (Enum) Enum.valueOf(provider, "JCACHE"))
+                .build();
+    }
+
     /** Generates the test class, because the annotation's package depends on the version of Spring Boot. */
     private static void run(Class<?> base, Consumer<ApplicationContext> check, String... properties) throws Exception {
         String name = "org.springframework.boot."
@@ -62,6 +93,7 @@ class JpaSliceTest {
                                 .defineArray("properties", properties)
                                 .define("showSql", false)
                                 .build())
+                .annotateType(CachingSlice.class.isAssignableFrom(base) ? List.of(jcache()) : List.of())
                 .make()
                 .load(base.getClassLoader(), ClassLoadingStrategy.Default.WRAPPER_PERSISTENT)
                 .getLoaded();
@@ -108,6 +140,35 @@ class JpaSliceTest {
                     Customers.NO_READ_TIMEOUT,
                     servers);
             assertThat(server.store().caches()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aSliceThatAsksForJCacheGetsSpringsCachesInTheSameStore(@TempDir Path directory) throws Exception {
+        Consumer<ApplicationContext> caches = context -> {
+            Quotes quotes = context.getBean(Quotes.class);
+            assertThat(quotes.quote("tea")).isEqualTo(quotes.quote("tea"));
+            assertThat(context.getBean(ConcordCacheManager.class)
+                            .store()
+                            .cache("quotes")
+                            .definition()
+                            .maxEntries())
+                    .isEqualTo(77);
+        };
+        try (Server server = new Server(directory)) {
+            String servers = "concord.servers=" + server.address();
+            String bound = "concord.caches.quotes.max-entries=77";
+            run(CachingSlice.class, caches, servers, bound);
+            run(
+                    CachingSlice.class,
+                    caches.andThen(context -> assertThat(hits(context)).isEqualTo(1)),
+                    servers,
+                    bound,
+                    ENABLED);
+            assertThat(server.store().caches()).isEmpty();
+
+            run(CachingSliceWithConfiguredStore.class, caches, servers, bound);
+            assertThat(server.store().cache("quotes")).isNotNull();
         }
     }
 
