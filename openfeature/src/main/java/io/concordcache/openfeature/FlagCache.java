@@ -11,6 +11,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.BackgroundTimer;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ReadLevel;
@@ -61,8 +62,7 @@ final class FlagCache implements AutoCloseable {
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
 
     /** Has a thread only while there is work. */
-    private final ScheduledThreadPoolExecutor worker =
-            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-flag-events"));
+    private final ScheduledThreadPoolExecutor worker;
 
     private volatile @Nullable ConcordCache<String, Object> current;
 
@@ -82,6 +82,7 @@ final class FlagCache implements AutoCloseable {
         this.store = manager.unwrap(StoreHolder.class).store();
         this.events = events;
         rollbacks.set(store.rollbacks());
+        worker = new BackgroundTimer(DaemonThreads.named("concord-flag-events"), store::tracing);
         worker.setKeepAliveTime(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         worker.allowCoreThreadTimeOut(true);
         listener = new MutableCacheEntryListenerConfiguration<>(

@@ -99,7 +99,7 @@ final class ClientComponents {
                 instruments.roleUses()::now,
                 (member, report) -> channels.callWhenConnected(member, report, ServerPool.REFRESH_INTERVAL));
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
-        scheduler = StoreThreads.timer("concord-client-timer");
+        scheduler = StoreThreads.timer("concord-client-timer", traces);
         reads = new RemoteReader(servers, settings.operationTimeout());
         bulkReads = new BulkReader(servers, channels, settings.operationTimeout());
         servers.onLoadStamp(reads::recordLoadStamp);

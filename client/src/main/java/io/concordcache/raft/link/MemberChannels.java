@@ -70,7 +70,7 @@ public final class MemberChannels implements AutoCloseable {
     private MemberChannels(
             Tunnel.Credentials credentials, LinkCompression compression, Traces traces, @Nullable RelayRoutes routes) {
         this.traces = traces;
-        timer = StoreThreads.timer("concord-call-timer");
+        timer = StoreThreads.timer("concord-call-timer", traces);
         timer.setRemoveOnCancelPolicy(true);
         connectionContext = new LinkContext(
                 credentials.cluster(),

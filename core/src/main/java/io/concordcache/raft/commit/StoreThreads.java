@@ -1,5 +1,6 @@
 package io.concordcache.raft.commit;
 
+import io.concordcache.raft.store.Traces;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -62,8 +63,13 @@ public final class StoreThreads {
 
     /** Returns a scheduler with one daemon thread. Unlike the JDK's, it reports an {@link Error} that aborts a task. */
     public static ScheduledThreadPoolExecutor timer(String name) {
+        return timer(name, Traces.none());
+    }
+
+    /** As {@link #timer(String)}, for tasks that send commands or requests. They belong to no trace. */
+    public static ScheduledThreadPoolExecutor timer(String name, Traces traces) {
         FatalErrors owner = owner();
-        return new StoreTimer(daemon(name, owner), owner);
+        return new StoreTimer(daemon(name, owner), owner, traces);
     }
 
     /** Returns whether the thread was created here, or by such a thread. */

@@ -1,19 +1,20 @@
 package io.concordcache.raft.commit;
 
+import io.concordcache.raft.store.BackgroundTimer;
+import io.concordcache.raft.store.Traces;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A single-threaded scheduler that records the {@link Error}s of its tasks, which would otherwise vanish in their futures. */
-final class StoreTimer extends ScheduledThreadPoolExecutor {
+final class StoreTimer extends BackgroundTimer {
     private final FatalErrors errors;
 
-    StoreTimer(ThreadFactory thread, FatalErrors errors) {
-        super(1, thread);
+    StoreTimer(ThreadFactory thread, FatalErrors errors, Traces traces) {
+        super(thread, traces::get);
         this.errors = errors;
     }
 

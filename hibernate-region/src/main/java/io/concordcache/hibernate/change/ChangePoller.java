@@ -11,6 +11,7 @@ import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.BackgroundTimer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -68,8 +69,7 @@ public final class ChangePoller implements AutoCloseable {
     private final PostgresqlCatalog catalog;
     private final PostgresqlChangeTable changeTable;
     private final ChangeTranslator translator;
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes"));
+    private final ScheduledThreadPoolExecutor timer;
     private final ScheduledThreadPoolExecutor watchdog =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes-lag"));
     private final ThreadPoolExecutor extraPolls = new ThreadPoolExecutor(
@@ -110,6 +110,7 @@ public final class ChangePoller implements AutoCloseable {
         this.context = context;
         this.tables = tables;
         store = context.store();
+        timer = new BackgroundTimer(DaemonThreads.named("concord-hibernate-changes"), store.store()::tracing);
         maxStaleness = context.settings().sqlChanges().maxStaleness();
         largestBound = maxStaleness;
         ddl = new PostgresqlDdl(

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.store.BackgroundTimer;
+import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -13,10 +15,10 @@ final class RetryTimer implements AutoCloseable {
     /** The delay between attempts at work that must not be lost. */
     static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate"));
+    private final ScheduledThreadPoolExecutor executor;
 
-    RetryTimer() {
+    RetryTimer(CacheStore store) {
+        executor = new BackgroundTimer(DaemonThreads.named("concord-hibernate"), store::tracing);
         executor.setRemoveOnCancelPolicy(true);
     }
 

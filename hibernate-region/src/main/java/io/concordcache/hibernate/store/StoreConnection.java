@@ -76,8 +76,8 @@ public final class StoreConnection implements AutoCloseable {
     private final Set<RegionHandle> reopening = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
-    private final RetryTimer timer = new RetryTimer();
-    private final LoadQueue loads = new LoadQueue(timer, this::submit);
+    private final RetryTimer timer;
+    private final LoadQueue loads;
     private final RecentLoads recentLoads = new RecentLoads();
     private final StandingLocks standing;
     private final RoleClearer clearer;
@@ -94,6 +94,8 @@ public final class StoreConnection implements AutoCloseable {
             ConcordSettings storeSettings,
             AllowedClasses admitted) {
         this.store = store;
+        this.timer = new RetryTimer(store);
+        this.loads = new LoadQueue(timer, this::submit);
         this.closeStore = closing;
         this.settings = settings;
         this.storeSettings = storeSettings;

@@ -199,7 +199,7 @@ final class MemberComponents {
         Path accessFile = settings.security().accessFile();
         access = accessFile == null || cluster == null ? null : AccessFileWatcher.open(accessFile);
         tls = secured == null || cluster == null ? null : Tls.open(secured);
-        scheduler = StoreThreads.timer("concord-timer");
+        scheduler = StoreThreads.timer("concord-timer", traces);
         snapshotWriter = Executors.newSingleThreadExecutor(StoreThreads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces, settings.operationTimeout());
