@@ -30,7 +30,10 @@ jobs:
         with:
           init-shell: none
       - run: tests/install-databases
+      - run: micromamba create -q -y -p /opt/jdk -c conda-forge openjdk=25
       - run: tests/run all
+        env:
+          CONCORD_TEST_JDK: /opt/jdk
       - uses: actions/upload-artifact@v5
         if: always()
         with:

@@ -256,7 +256,8 @@ final class ResolvedMethod<A extends Annotation> {
                                 + ", cannot be put into the cache '" + target.name() + "': " + e.getMessage()
                                 + (value instanceof Serializable
                                         ? ""
-                                        : ". Make the class implement java.io.Serializable"),
+                                        : ". Make the class implement java.io.Serializable")
+                                + target.jsonAdvice(e),
                         e);
             }
             throw e;

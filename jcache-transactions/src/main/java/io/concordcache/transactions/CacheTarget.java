@@ -362,9 +362,18 @@ public abstract class CacheTarget {
     }
 
     public final void warnOfUncacheable(Throwable cause) {
-        boolean suitsJson = CacheFailures.HAS_CONCORD && ConcordAccessLimits.isUnserializableValue(cause);
-        warnOfUncacheable(cause.getMessage()
-                + (suitsJson ? ". To store such values as JSON, set concord.caches." + name + ".marshaller=json" : ""));
+        if (CacheFailures.HAS_CONCORD && ConcordAccessLimits.isLogged(cause)) {
+            hasWarned.set(true);
+        } else {
+            warnOfUncacheable(cause.getMessage() + jsonAdvice(cause));
+        }
+    }
+
+    /** Returns a sentence to append to the failure's message if JSON could store the value; otherwise an empty text. */
+    public final String jsonAdvice(Throwable failure) {
+        return CacheFailures.HAS_CONCORD && ConcordAccessLimits.isUnserializableValue(failure)
+                ? ". To store such values as JSON, set concord.caches." + name + ".marshaller=json"
+                : "";
     }
 
     private void warnOfUncacheable(@Nullable String cause) {

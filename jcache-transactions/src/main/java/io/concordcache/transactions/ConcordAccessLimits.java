@@ -26,6 +26,11 @@ final class ConcordAccessLimits {
                 && marshal.getCause() instanceof NotSerializableException;
     }
 
+    /** Returns whether the provider has logged this failure, with its remedy. */
+    static boolean isLogged(Throwable failure) {
+        return failure.getCause() instanceof MarshalException marshal && MarshalInternals.isLogged(marshal);
+    }
+
     /** Returns whether the cache's settings ask for this failure. */
     static boolean isRequested(CacheAccess access, Throwable failure) {
         return failure.getCause() instanceof MarshalException marshal

@@ -259,6 +259,7 @@ public final class ClassFilter {
             isNew |= !MarshalInternals.isOfHibernateCache(type)
                     && !REJECTED.get(type).getAndSet(true);
         }
+        failure.isLogged |= isNew;
         return isNew;
     }
 
@@ -309,7 +310,7 @@ public final class ClassFilter {
         }
         boolean data = admitsData()
                 && !JdkClassAllowList.isJdk(type)
-                && (LibraryClassAllowList.contains(type) || DeserializationAnalyzer.isPlain(type));
+                && (LibraryClassAllowList.isSafeToDeserialize(type) || DeserializationAnalyzer.isPlain(type));
         return data ? Verdict.ALLOWED : Verdict.DENIED;
     }
 

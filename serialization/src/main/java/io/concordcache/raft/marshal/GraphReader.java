@@ -76,6 +76,7 @@ final class GraphReader extends ObjectInputStream {
             return null; // from readResolve
         }
         expansionLimit.afterReading(object);
+        EclipseLinkColumns.afterReading(object);
         return KotlinObjects.resolve(substitute.apply(object));
     }
 

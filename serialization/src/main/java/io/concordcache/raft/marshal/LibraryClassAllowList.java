@@ -62,6 +62,41 @@ public final class LibraryClassAllowList {
     private static final Set<String> IMMUTABLE_COLLECTIONS =
             Set.of("com.google.common.collect.ImmutableCollection", "com.google.common.collect.ImmutableMap");
 
+    /**
+     * Classes that are safe to deserialize, but may omit state, so only the class filter treats them specially. The tests in {@code tests/libraries}
+     * record the review of each.
+     */
+    private static final Set<String> REVIEWED = Set.of(
+            "org.apache.shiro.authc.SimpleAuthenticationInfo",
+            "org.apache.shiro.session.mgt.SimpleSession",
+            "org.apache.shiro.subject.ImmutablePrincipalCollection",
+            "org.apache.shiro.subject.SimplePrincipalCollection",
+            "org.eclipse.persistence.indirection.IndirectList",
+            "org.eclipse.persistence.indirection.IndirectMap",
+            "org.eclipse.persistence.indirection.IndirectSet",
+            "org.eclipse.persistence.indirection.ValueHolder",
+            "org.eclipse.persistence.internal.helper.DatabaseField",
+            "org.eclipse.persistence.internal.indirection.BackupValueHolder",
+            "org.eclipse.persistence.internal.indirection.BatchValueHolder",
+            "org.eclipse.persistence.internal.indirection.CacheBasedValueHolder",
+            "org.eclipse.persistence.internal.indirection.DatabaseValueHolder",
+            "org.eclipse.persistence.internal.indirection.QueryBasedValueHolder",
+            "org.eclipse.persistence.internal.indirection.UnitOfWorkQueryValueHolder",
+            "org.eclipse.persistence.internal.indirection.UnitOfWorkValueHolder",
+            "org.eclipse.persistence.internal.sessions.AbstractRecord",
+            "org.eclipse.persistence.internal.sessions.ArrayRecord",
+            "org.eclipse.persistence.sessions.DatabaseRecord",
+            "org.eclipse.persistence.tools.schemaframework.ConstraintObjectDefinition",
+            "org.eclipse.persistence.tools.schemaframework.DatabaseObjectDefinition",
+            "org.eclipse.persistence.tools.schemaframework.ForeignKeyConstraint",
+            "org.eclipse.persistence.tools.schemaframework.IndexDefinition",
+            "org.eclipse.persistence.tools.schemaframework.KeyConstraintObjectDefinition",
+            "org.springframework.security.acls.domain.AclImpl");
+
+    static boolean isSafeToDeserialize(Class<?> type) {
+        return contains(type) || REVIEWED.contains(type.getName());
+    }
+
     public static boolean contains(Class<?> type) {
         return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches() || extendsAny(type, MESSAGES);
     }

@@ -25,6 +25,9 @@ public final class MarshalException extends RuntimeException {
     /** The classes that the filter has rejected; null for another kind of failure. */
     transient volatile @Nullable List<Class<?>> refusedClasses;
 
+    /** Whether the cache has logged this rejection. */
+    volatile boolean isLogged;
+
     /** Whether a cache was writing a value, rather than writing a key or reading. */
     volatile boolean isOfValueWrite;
 

@@ -82,4 +82,9 @@ public final class MarshalInternals {
     public static boolean rejectsNewClass(MarshalException failure) {
         return ClassFilter.rejectsNewClass(failure);
     }
+
+    /** Returns whether {@link #rejectsNewClass} has returned true for this failure. */
+    public static boolean isLogged(MarshalException failure) {
+        return failure.isLogged;
+    }
 }

@@ -100,7 +100,7 @@ final class KeyEqualityCheck {
                         || CONVERTING.contains(key.getClass().getName()) // it may hold the source of a normal form
                 ? null
                 : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
-                        + " entries. Make such a field transient; if it holds a hash code, recompute it after deserialization.";
+                        + " entries, so an eviction misses the entry of an equal key. Make such a field transient; if it holds a hash code, recompute it after deserialization.";
     }
 
     private static List<String> ignoredFields(Object key, Object copy) {

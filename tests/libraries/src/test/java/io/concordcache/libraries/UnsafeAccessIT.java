@@ -1,0 +1,54 @@
+package io.concordcache.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.jcache.ConcordCachingProvider;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.Test;
+
+/** Starts a single node on JDK 25, with each choice that JEP 498 offers. */
+class UnsafeAccessIT {
+    static final class SingleNode {
+        public static void main(String[] arguments) {
+            try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+                provider.getCacheManager()
+                        .createCache("greetings", new MutableConfiguration<>())
+                        .put("en", "hello");
+            }
+        }
+    }
+
+    private static Program start(String access) throws Exception {
+        return Program.run(
+                List.of(jdk().resolve("bin/java").toString(), "--sun-misc-unsafe-memory-access=" + access),
+                SingleNode.class);
+    }
+
+    private static Path jdk() throws IOException {
+        String named = System.getenv("CONCORD_TEST_JDK");
+        if (named != null) {
+            return Path.of(named);
+        }
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(Path.of("/usr/lib/jvm"), "*-25-*")) {
+            return found.iterator().next();
+        }
+    }
+
+    @Test
+    void aDeniedAccessFailsTheStartAndNamesTheOption() throws Exception {
+        Program denied = start("deny");
+        assertThat(denied.status()).isNotZero();
+        assertThat(denied.output()).contains("--sun-misc-unsafe-memory-access=allow");
+    }
+
+    @Test
+    void theNamedOptionWorks() throws Exception {
+        Program allowed = start("allow");
+        assertThat(allowed.status()).as(allowed.output()).isZero();
+    }
+}
