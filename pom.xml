@@ -292,6 +292,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <openwebbeans.version>4.0.3</openwebbeans.version>
     <palantir.version>2.103.0</palantir.version>
+    <payara.version>6.2025.10</payara.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.55.0</playwright.version>
     <postgresql.version>42.7.13</postgresql.version>
@@ -1040,6 +1041,7 @@
     <profile>
       <id>frameworks</id>
       <modules>
+        <module>tests/libraries</module>
         <module>tests/quarkus</module>
         <module>examples/quarkus</module>
         <module>examples/jakarta</module>

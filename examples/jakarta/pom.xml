@@ -14,13 +14,13 @@
   <artifactId>concord-examples-jakarta</artifactId>
   <packaging>war</packaging>
   <name>Concord examples in Jakarta EE</name>
-  <description>A web application for WildFly, Open Liberty and Quarkus</description>
+  <description>A web application for WildFly, Open Liberty, Payara and Quarkus</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <wildfly.home>${project.build.directory}/wildfly-${wildfly.version}</wildfly.home>
     <liberty.home>${project.build.directory}/wlp</liberty.home>
-    <liberty.libraries>${project.build.directory}/libraries</liberty.libraries>
+    <server.libraries>${project.build.directory}/libraries</server.libraries>
   </properties>
 
   <dependencies>
@@ -36,7 +36,7 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
     </dependency>
-    <!-- WildFly has all of these, Open Liberty all but Hibernate -->
+    <!-- WildFly has all of these, Open Liberty and Payara all but Hibernate -->
     <dependency>
       <groupId>jakarta.platform</groupId>
       <artifactId>jakarta.jakartaee-web-api</artifactId>
@@ -141,7 +141,19 @@
             </configuration>
           </execution>
           <execution>
-            <id>hibernate-for-liberty</id>
+            <id>payara</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifact>fish.payara.extras:payara-micro:${payara.version}</artifact>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>hibernate</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>copy-dependencies</goal>
@@ -149,7 +161,7 @@
             <configuration>
               <includeScope>provided</includeScope>
               <includeGroupIds>org.hibernate.orm,org.hibernate.common,org.jboss.logging,com.fasterxml,net.bytebuddy,org.antlr,io.smallrye,org.glassfish.jaxb,jakarta.xml.bind,jakarta.activation,org.eclipse.angus,com.sun.istack</includeGroupIds>
-              <outputDirectory>${liberty.libraries}/hibernate</outputDirectory>
+              <outputDirectory>${server.libraries}/hibernate</outputDirectory>
             </configuration>
           </execution>
           <execution>
@@ -160,7 +172,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>h2</includeArtifactIds>
-              <outputDirectory>${liberty.libraries}/database</outputDirectory>
+              <outputDirectory>${server.libraries}/database</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -172,7 +184,8 @@
             <h2.bindAddress>127.0.0.1</h2.bindAddress>
             <wildfly.home>${wildfly.home}</wildfly.home>
             <liberty.home>${liberty.home}</liberty.home>
-            <liberty.libraries>${liberty.libraries}</liberty.libraries>
+            <payara.jar>${project.build.directory}/payara-micro.jar</payara.jar>
+            <server.libraries>${server.libraries}</server.libraries>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -16,6 +16,7 @@ import jakarta.enterprise.inject.spi.ProcessManagedBean;
 import jakarta.enterprise.inject.spi.ProcessProducer;
 import jakarta.enterprise.inject.spi.ProcessSyntheticAnnotatedType;
 import jakarta.enterprise.inject.spi.WithAnnotations;
+import jakarta.interceptor.Interceptor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,9 +54,18 @@ public class CacheAnnotationsExtension implements Extension {
         }
     }
 
+    void replacePayarasInterceptors(@Observes ProcessAnnotatedType<?> event) {
+        if (ProviderSelector.isReplacedInterceptor(event.getAnnotatedType().getJavaClass())) {
+            event.veto();
+        }
+    }
+
     void bind(
             @Observes @WithAnnotations({CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
                     ProcessAnnotatedType<?> event) {
+        if (event.getAnnotatedType().isAnnotationPresent(Interceptor.class)) {
+            return; // its annotation is a binding
+        }
         ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedType());
         ineffective.addClass(type);
         Set<String> affected = MethodRules.affected(type);
@@ -70,6 +80,10 @@ public class CacheAnnotationsExtension implements Extension {
     /** Validates managed beans only, since the container never intercepts other classes. */
     void check(@Observes ProcessManagedBean<?> event) {
         ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedBeanClass());
+        if (event.getAnnotatedBeanClass().isAnnotationPresent(Interceptor.class)) {
+            ineffective.addInterceptor(type);
+            return;
+        }
         problems.addAll(MethodRules.check(type));
         Class<?> beanClass = event.getAnnotatedBeanClass().getJavaClass();
         addManagedClass(beanClass);

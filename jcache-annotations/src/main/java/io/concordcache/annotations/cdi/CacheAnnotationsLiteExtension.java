@@ -14,6 +14,7 @@ import jakarta.enterprise.inject.build.compatible.spi.ScannedClasses;
 import jakarta.enterprise.inject.build.compatible.spi.SkipIfPortableExtensionPresent;
 import jakarta.enterprise.inject.build.compatible.spi.Validation;
 import jakarta.enterprise.lang.model.declarations.ClassInfo;
+import jakarta.interceptor.Interceptor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,9 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
             withSubtypes = true,
             withAnnotations = {CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
     public void bind(ClassConfig type) {
+        if (type.info().hasAnnotation(Interceptor.class)) {
+            return; // its annotation is a binding
+        }
         ClassModel model = LangModelClassReader.of(type.info());
         ineffective.addClass(model);
         Set<String> affected = MethodRules.affected(model);
@@ -79,7 +83,9 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     /** Reports a bean's invalid annotations as errors. Called by the container. */
     @Registration(types = Object.class)
     public void check(BeanInfo bean, Messages messages) {
-        if (bean.isClassBean()) {
+        if (bean.isInterceptor()) {
+            ineffective.addInterceptor(LangModelClassReader.of(bean.declaringClass()));
+        } else if (bean.isClassBean()) {
             ClassModel model = LangModelClassReader.of(bean.declaringClass());
             for (ClassInfo each = bean.declaringClass(); each != null; each = each.superClassDeclaration()) {
                 ineffective.addManagedClass(each.name());

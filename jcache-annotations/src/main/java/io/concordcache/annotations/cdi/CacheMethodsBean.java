@@ -18,14 +18,13 @@ import java.util.Map;
 import java.util.Objects;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
-import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The application-scoped bean that handles the calls of annotated methods. Thread-safe.
  *
  * <p>Uses beans of these types if they exist: {@link CacheManager} (default:
- * {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (default: MicroProfile Config or system properties),
+ * the provider's default manager), {@link AnnotationSettings} (default: MicroProfile Config or system properties),
  * {@link Transactions} (default: JTA, if available) and {@link MethodMeters}. Key generators and resolver factories
  * named in annotations are looked up as beans, or else created with their no-argument constructors.
  */
@@ -144,7 +143,7 @@ public class CacheMethodsBean {
                 return holder.get().get();
             }
             CacheManager manager = bean(managers, "javax.cache.CacheManager");
-            return manager == null ? Caching.getCachingProvider().getCacheManager() : manager;
+            return manager == null ? ProviderSelector.provider().getCacheManager() : manager;
         }
     }
 }

@@ -8,12 +8,14 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
+import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeforeShutdown;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.PassivationCapable;
 import jakarta.enterprise.inject.spi.ProcessBean;
+import jakarta.enterprise.inject.spi.ProcessBeanAttributes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.Set;
@@ -30,6 +32,15 @@ public class DefaultManagerExtension implements Extension {
 
     /** Called by the container. */
     public DefaultManagerExtension() {}
+
+    /** Payara's other products remain, such as the caches of its {@code @NamedCache}. */
+    void replacePayarasManager(@Observes ProcessBeanAttributes<?> event) {
+        if (event.getAnnotated() instanceof AnnotatedMethod<?> producer
+                && producer.getJavaMember().getReturnType() == CacheManager.class
+                && ProviderSelector.isReplacedProducer(producer.getJavaMember().getDeclaringClass())) {
+            event.veto();
+        }
+    }
 
     void find(@Observes ProcessBean<?> event) {
         if (!isFallback(event.getBean())

@@ -5,7 +5,6 @@ import java.util.Properties;
 import java.util.UUID;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
-import javax.cache.Caching;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,7 @@ public final class DefaultManagerHolder {
         if (known != null && (isClosed || !known.isClosed())) {
             return known;
         }
-        CachingProvider provider =
-                known == null ? Caching.getCachingProvider(applicationLoader()) : known.getCachingProvider();
+        CachingProvider provider = known == null ? ProviderSelector.provider() : known.getCachingProvider();
         Properties properties = new Properties();
         Properties defaults = provider.getDefaultProperties();
         if (defaults != null) {
@@ -50,17 +48,6 @@ public final class DefaultManagerHolder {
             close();
         }
         return opened;
-    }
-
-    /** The context class loader of an unmanaged thread may not see the application. */
-    private static ClassLoader applicationLoader() {
-        ClassLoader loader = Caching.getDefaultClassLoader();
-        Class<?> own = DefaultManagerHolder.class;
-        try {
-            return Class.forName(own.getName(), false, loader) == own ? loader : own.getClassLoader();
-        } catch (ClassNotFoundException | LinkageError e) {
-            return own.getClassLoader();
-        }
     }
 
     /** Closes the manager, unless other code had opened it before. */

@@ -44,6 +44,15 @@ final class IneffectiveAnnotations {
         managedClasses.add(name);
     }
 
+    /** Adds an enabled interceptor, which another library may have bound to a cache annotation. */
+    synchronized void addInterceptor(ClassModel type) {
+        type.annotations()
+                .forEach(
+                        each -> warnings.add(
+                                type.name() + " also intercepts methods with " + each.kind()
+                                        + ". If it caches, it can return values that Concord has removed or rolled back; remove its library, or disable it"));
+    }
+
     synchronized void addBean(ClassModel type) {
         Set<String> affected = MethodRules.affected(type);
         for (MethodModel method : type.methods()) {

@@ -20,13 +20,17 @@ import javax.cache.configuration.MutableConfiguration;
 @Produces(MediaType.TEXT_PLAIN)
 @RequestScoped
 public class NoteResource {
+    /** A server may have a provider of its own. */
+    private static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
+
     @Inject
     CacheManager injected;
 
     @GET
     @Path("{key}")
     public String read(@PathParam("key") String key) {
-        String note = notes(Caching.getCachingProvider().getCacheManager()).get(key);
+        String note =
+                notes(Caching.getCachingProvider(PROVIDER).getCacheManager()).get(key);
         if (note == null) {
             throw new NotFoundException();
         }

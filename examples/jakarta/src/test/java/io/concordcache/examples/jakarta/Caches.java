@@ -1,5 +1,6 @@
 package io.concordcache.examples.jakarta;
 
+import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.ConcordConfiguration;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
@@ -15,7 +16,8 @@ public class Caches {
     @ApplicationScoped
     CacheManager open() {
         ClassLoader loader = Caches.class.getClassLoader();
-        CacheManager manager = Caching.getCachingProvider(loader).getCacheManager();
+        CacheManager manager = Caching.getCachingProvider(ConcordCachingProvider.class.getName(), loader)
+                .getCacheManager();
         manager.createCache(
                 "prices",
                 ConcordConfiguration.builder(GeneratedCacheKey.class, Integer.class)

@@ -28,7 +28,7 @@ class LibertyIT extends WarContract {
                 "--",
                 "--http.port=" + port,
                 "--jdbc.url=" + jdbcUrl,
-                "--libraries=" + System.getProperty("liberty.libraries"));
+                "--libraries=" + System.getProperty("server.libraries"));
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         command.environment().put("WLP_USER_DIR", directory.toString());
         command.environment().put("JVM_ARGS", Server.JVM_OPTIONS);

@@ -26,8 +26,9 @@ final class Server implements AutoCloseable {
 
     private static final Duration START = Duration.ofMinutes(5);
 
-    /** The message ids of WildFly and Open Liberty, which keep running without the application. */
-    private static final Pattern DEPLOYMENT_FAILURE = Pattern.compile("WFLYSRV0026|CWWKZ000[24]E");
+    /** The messages of WildFly, Open Liberty and Payara, which keep running without the application. */
+    private static final Pattern DEPLOYMENT_FAILURE =
+            Pattern.compile("WFLYSRV0026|CWWKZ000[24]E|Exception while loading the app");
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -54,13 +55,15 @@ final class Server implements AutoCloseable {
                     assertThat(process.isAlive())
                             .as("the server runs; see %s", log)
                             .isTrue();
-                    assertThat(DEPLOYMENT_FAILURE
-                                    .matcher(Files.readString(log, StandardCharsets.ISO_8859_1))
-                                    .find())
+                    assertThat(DEPLOYMENT_FAILURE.matcher(log()).find())
                             .as("the deployment failed; see %s", log)
                             .isFalse();
                     return status("GET", "quotes", "") == 200;
                 });
+    }
+
+    String log() throws IOException {
+        return Files.readString(log, StandardCharsets.ISO_8859_1);
     }
 
     String get(String path) throws Exception {
