@@ -35,7 +35,7 @@ class PayaraIT extends WarContract {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(Server.JVM_OPTIONS.split(" ")));
         command.addAll(List.of("-Djava.io.tmpdir=" + directory, "-jar", System.getProperty("payara.jar")));
-        command.addAll(List.of("--nocluster", "--interfaces", "127.0.0.1", "--disablephonehome"));
+        command.addAll(List.of("--hzconfigfile", "src/test/payara/hazelcast.xml", "--disablephonehome"));
         command.addAll(List.of("--port", String.valueOf(port), "--prebootcommandfile", commands.toString()));
         command.addAll(List.of("--deploy", war.toString()));
         return new Server(

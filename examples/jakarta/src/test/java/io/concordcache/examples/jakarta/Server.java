@@ -28,7 +28,7 @@ final class Server implements AutoCloseable {
 
     /** The messages of WildFly, Open Liberty and Payara, which keep running without the application. */
     private static final Pattern DEPLOYMENT_FAILURE =
-            Pattern.compile("WFLYSRV0026|CWWKZ000[24]E|Exception while loading the app");
+            Pattern.compile("WFLYSRV0026|CWWKZ000[24]E|Exception while \\w+ the app");
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
