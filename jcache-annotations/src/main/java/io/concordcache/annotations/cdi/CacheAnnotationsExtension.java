@@ -5,12 +5,14 @@ import io.concordcache.annotations.MethodRules;
 import io.concordcache.annotations.reflect.MethodNames;
 import io.concordcache.raft.log.backend.SystemLoggers;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.DeploymentException;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import jakarta.enterprise.inject.spi.ProcessBean;
 import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
 import jakarta.enterprise.inject.spi.ProcessManagedBean;
 import jakarta.enterprise.inject.spi.ProcessProducer;
@@ -32,6 +34,7 @@ public class CacheAnnotationsExtension implements Extension {
     private final List<Class<?>> ownClasses = BeanClasses.all();
     private final Set<String> problems = new LinkedHashSet<>();
     private final IneffectiveAnnotations ineffective = new IneffectiveAnnotations();
+    private final HiddenBeans hidden = new HiddenBeans();
 
     /** Called by the container. */
     public CacheAnnotationsExtension() {}
@@ -54,7 +57,7 @@ public class CacheAnnotationsExtension implements Extension {
         }
     }
 
-    void replacePayarasInterceptors(@Observes ProcessAnnotatedType<?> event) {
+    void replacePayarasInterceptors(@Observes @WithAnnotations(Interceptor.class) ProcessAnnotatedType<?> event) {
         if (ProviderSelector.isReplacedInterceptor(event.getAnnotatedType().getJavaClass())) {
             event.veto();
         }
@@ -89,6 +92,17 @@ public class CacheAnnotationsExtension implements Extension {
         addManagedClass(beanClass);
         ineffective.addBean(type);
         ineffective.addWarnings(AnnotatedTypeReader.ignoredAnnotationWarnings(beanClass));
+    }
+
+    void addHiddenBean(@Observes ProcessBean<?> event) {
+        hidden.add(event.getBean());
+    }
+
+    void publishHiddenBeans(@Observes AfterBeanDiscovery event) {
+        event.addBean()
+                .beanClass(CacheMethodsBean.class)
+                .types(HiddenBeans.class, Object.class)
+                .createWith(context -> hidden);
     }
 
     /** Components such as servlets and message-driven beans are intercepted although they are not beans. */

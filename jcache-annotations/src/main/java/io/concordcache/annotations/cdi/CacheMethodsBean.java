@@ -12,6 +12,7 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
 import jakarta.interceptor.InvocationContext;
 import java.util.Map;
@@ -44,11 +45,11 @@ public class CacheMethodsBean {
             Instance<CacheManager> managers,
             Instance<AnnotationSettings> settings,
             Instance<MethodMeters> meters) {
-        AnnotationSettings chosen = bean(settings, "AnnotationSettings");
+        AnnotationSettings chosen = bean(beans, settings, AnnotationSettings.class, "AnnotationSettings");
         methods = new CacheMethods(
                 new Beans(beans, managers),
                 chosen == null ? AnnotationSettings.from(AnnotationProperties.read()) : chosen,
-                bean(meters, "MethodMeters"));
+                bean(beans, meters, MethodMeters.class, "MethodMeters"));
     }
 
     private CacheMethods methods() {
@@ -96,12 +97,19 @@ public class CacheMethodsBean {
         methods().close();
     }
 
-    private static <T> @Nullable T bean(Instance<T> found, String type) {
+    private static <T> @Nullable T bean(Instance<Object> beans, Instance<T> found, Class<T> type, String name) {
         if (found.isAmbiguous()) {
-            throw new CacheException("there are several beans of type " + type
+            throw new CacheException("there are several beans of type " + name
                     + "; keep the @Default qualifier on only one, or give the method a cacheResolverFactory");
         }
-        return found.isUnsatisfied() ? null : found.get();
+        return found.isUnsatisfied() ? hiddenBean(beans, type) : found.get();
+    }
+
+    private static <T> @Nullable T hiddenBean(Instance<Object> beans, Class<T> type) {
+        Instance<HiddenBeans> hidden = beans.select(HiddenBeans.class);
+        return hidden.isResolvable()
+                ? hidden.get().find(beans.select(BeanManager.class).get(), type)
+                : null;
     }
 
     /** Looks components up in the container, and instantiates those that are not beans. */
@@ -113,7 +121,8 @@ public class CacheMethodsBean {
                 throw new CacheException("there are several beans of type " + type.getName()
                         + ", which an annotation specifies; exactly one must match");
             }
-            return found.isUnsatisfied() ? construct(type) : found.get();
+            T bean = found.isUnsatisfied() ? hiddenBean(beans, type) : found.get();
+            return bean == null ? construct(type) : bean;
         }
 
         private static <T> T construct(Class<T> type) {
@@ -130,8 +139,9 @@ public class CacheMethodsBean {
         @Override
         public Transactions transactions() {
             Instance<Transactions> own = beans.select(Transactions.class);
-            if (!own.isUnsatisfied()) {
-                return own.get();
+            Transactions bean = own.isUnsatisfied() ? hiddenBean(beans, Transactions.class) : own.get();
+            if (bean != null) {
+                return bean;
             }
             return BeanClasses.hasJta() ? JtaTransactions.find(beans) : Transactions.NONE;
         }
@@ -142,7 +152,7 @@ public class CacheMethodsBean {
             if (holder.isResolvable()) {
                 return holder.get().get();
             }
-            CacheManager manager = bean(managers, "javax.cache.CacheManager");
+            CacheManager manager = bean(beans, managers, CacheManager.class, "javax.cache.CacheManager");
             return manager == null ? ProviderSelector.provider().getCacheManager() : manager;
         }
     }

@@ -246,9 +246,10 @@ abstract class ServerContract {
         assertCached("countries/no", "Norway");
 
         concord.stop();
-        assertThat(first.status("PUT", "countries/no", "Norge")).isEqualTo(500);
+        // After an earlier request has failed with 400, Payara reports that status for each failed commit.
+        assertThat(first.status("PUT", "countries/no", "Norge")).isIn(400, 500);
         assertThat(second.status("PUT", "prices/container/remove", product + "=2"))
-                .isEqualTo(500);
+                .isIn(400, 500);
         assertThat(first.status("PUT", "notes/c", "lost")).isEqualTo(500);
         assertBothRead("countries/no", "Norway");
         assertBothRead("countries/no/cities", "Oslo");

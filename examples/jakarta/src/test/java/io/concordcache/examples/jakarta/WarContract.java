@@ -72,7 +72,8 @@ abstract class WarContract extends ServerContract {
             assertThat(empty.cache("prices").definition().maxEntries()).isEqualTo(50_000);
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(server.readiness().replaceAll("\\s", ""))
-                            .contains("\"name\":\"concord\"", "\"lag\":0")
+                            .contains("\"name\":\"concord\"")
+                            .containsPattern("\"lag\":\"?0")
                             .doesNotContain("DOWN"));
         } finally {
             empty.stop();
