@@ -26,9 +26,11 @@ final class ConcordAccessLimits {
                 && marshal.getCause() instanceof NotSerializableException;
     }
 
-    /** Returns whether the provider has logged this failure, with its remedy. */
+    /** Returns whether the provider has logged that it rejects this value. A rejected key has further consequences. */
     static boolean isLogged(Throwable failure) {
-        return failure.getCause() instanceof MarshalException marshal && MarshalInternals.isLogged(marshal);
+        return isUnstorableValue(failure)
+                && failure.getCause() instanceof MarshalException marshal
+                && MarshalInternals.isLogged(marshal);
     }
 
     /** Returns whether the cache's settings ask for this failure. */

@@ -102,7 +102,8 @@ public class CacheAnnotationsExtension implements Extension {
         event.addBean()
                 .beanClass(CacheMethodsBean.class)
                 .types(HiddenBeans.class, Object.class)
-                .createWith(context -> hidden);
+                .createWith(context -> hidden)
+                .destroyWith((instance, context) -> hidden.release());
     }
 
     /** Components such as servlets and message-driven beans are intercepted although they are not beans. */

@@ -3,13 +3,16 @@ package io.concordcache.annotations.cdi;
 import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.MethodMeters;
 import io.concordcache.annotations.Transactions;
+import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
@@ -28,6 +31,7 @@ final class HiddenBeans {
             List.of(Transactions.class, CacheKeyGenerator.class, CacheResolverFactory.class);
 
     private final Set<Bean<?>> beans = ConcurrentHashMap.newKeySet();
+    private final Queue<CreationalContext<?>> contexts = new ConcurrentLinkedQueue<>();
 
     /** Adds the bean if the annotations may ask for it. */
     void add(Bean<?> bean) {
@@ -57,10 +61,19 @@ final class HiddenBeans {
         }
         try {
             Bean<?> bean = manager.resolve(candidates);
-            return type.cast(manager.getReference(bean, type, manager.createCreationalContext(bean)));
+            CreationalContext<?> context = manager.createCreationalContext(bean);
+            contexts.add(context);
+            return type.cast(manager.getReference(bean, type, context));
         } catch (AmbiguousResolutionException e) {
             throw new CacheException(
                     "there are several beans of type " + type.getName() + "; exactly one must match", e);
+        }
+    }
+
+    /** Destroys the dependent instances that {@link #find} has created. */
+    void release() {
+        for (CreationalContext<?> context = contexts.poll(); context != null; context = contexts.poll()) {
+            context.release();
         }
     }
 }

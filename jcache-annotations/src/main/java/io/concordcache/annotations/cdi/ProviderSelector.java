@@ -20,11 +20,13 @@ final class ProviderSelector {
     /** Returns the provider that the standard system property names; otherwise Concord; otherwise the only one. */
     static CachingProvider provider() {
         ClassLoader loader = applicationLoader();
-        if (System.getProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER) == null) {
-            for (CachingProvider provider : Caching.getCachingProviders(loader)) {
-                if (provider.getClass().getName().equals(CONCORD)) {
-                    return provider;
-                }
+        String named = System.getProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER);
+        if (named != null) {
+            return Caching.getCachingProvider(named, loader);
+        }
+        for (CachingProvider provider : Caching.getCachingProviders(loader)) {
+            if (provider.getClass().getName().equals(CONCORD)) {
+                return provider;
             }
         }
         return Caching.getCachingProvider(loader);

@@ -123,6 +123,7 @@ class ContainerJCacheTest {
                 .getName();
         forgetProviders();
         System.setProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER, other);
+        Caching.getCachingProvider(ConcordCachingProvider.class.getName()); // JCache now knows two again
         try (SeContainer started = start(CacheResultInterceptor.class, JSR107Producer.class)) {
             assertThat(assertCaches(started).getClass().getName()).isEqualTo(other);
         }

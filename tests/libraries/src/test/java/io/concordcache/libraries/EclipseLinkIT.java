@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * EclipseLink's entities as values on clients.
  *
- * <p>The review behind the allow list, of EclipseLink 4.0:
+ * <p>The review behind the allow list, of EclipseLink 4.0.9, whose fields and hooks were compared with those of 5.0.1:
  * <ul>
  * <li>{@code IndirectList}, {@code IndirectSet} and {@code IndirectMap} have no hook for reading. They delegate to a JDK collection, which they
  *     take from a value holder at the first use. Their change listener is transient.
