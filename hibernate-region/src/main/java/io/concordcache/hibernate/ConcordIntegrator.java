@@ -59,10 +59,7 @@ public final class ConcordIntegrator implements Integrator {
                     .forEach(application -> application.checkDefaultStore(settings));
         }
         regions.integrate(metadata, sessionFactory);
-        if (!RegionFactorySelector.namesStore(settings)) {
-            MisplacedSettings.find(settings, regions.connection().storeSettings())
-                    .ifPresent(LOG::warn);
-        }
+        MisplacedSettings.find(settings, regions.connection().storeSettings()).ifPresent(LOG::warn);
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory factory) {

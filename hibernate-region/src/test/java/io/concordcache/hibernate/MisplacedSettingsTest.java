@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.log.LogLines;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Settings with the prefix {@code concord.} stand among Hibernate's properties. */
 class MisplacedSettingsTest {
+    private static final String STORE_URI = "hibernate.cache.concord.uri";
+
     @Entity(name = "Note")
     static class Note {
         @Id
@@ -55,10 +58,34 @@ class MisplacedSettingsTest {
     }
 
     @Test
-    void ownPropertiesAndANamedStoreAreDeliberate() {
-        assertThat(warnings(Map.of("concord.own", "1"))).isEmpty();
-        assertThat(warnings(
-                        Map.of("concord.servers", "127.0.0.1:7800", "hibernate.cache.concord.uri", "concord:local")))
+    void ownPropertiesAndThoseThatTheUriRepeatsAreDeliberate() {
+        assertThat(warnings(Map.of("concord.own", "1", "concord.number", "2", "concord.mail.servers", "a")))
                 .isEmpty();
+        assertThat(warnings(Map.of("concord.operation-timeout", "9s", STORE_URI, "concord:local?operation-timeout=9s")))
+                .isEmpty();
+    }
+
+    @Test
+    void aNamedStoreDoesNotHideThem() {
+        assertThat(warnings(Map.of(
+                        "concord.hibernate.verify",
+                        "1%",
+                        "concord.caches.default.time-to-live",
+                        "7m",
+                        STORE_URI,
+                        "concord:local?operation-timeout=9s")))
+                .singleElement()
+                .asString()
+                .contains("hibernate.cache.concord.verify=1%", "<your URI>&caches.default.time-to-live=7m");
+    }
+
+    @Test
+    void aMisspelledServerListGetsTheUsualUri() {
+        assertThat(warnings(Map.of("concord.server", "a:7800, b:7800")))
+                .singleElement()
+                .asString()
+                .endsWith(STORE_URI + "=concord://a:7800,b:7800");
+        assertThatThrownBy(() -> warnings(Map.of("hibernate.cache.concord.servers", "a:7800")))
+                .hasStackTraceContaining(STORE_URI + "=concord://");
     }
 }

@@ -88,6 +88,26 @@ class UnreadFilesTest {
     }
 
     @Test
+    void theCommandLineAndTheFilesOfActiveProfilesCountToo() throws IOException {
+        addSpringBoot();
+        write("application.yml", "spring.profiles.active: test");
+        write("application-test.properties", "concord.servers=a:7800");
+        write("application-prod.properties", "concord.members=a:7800");
+        assertThat(warnings(DEFAULT)).singleElement().asString().contains("application-test.properties sets");
+
+        String command = System.setProperty(
+                "sun.java.command", "shop.jar --spring.profiles.active=prod --concord.servers=a:7800");
+        try {
+            assertThat(warnings(DEFAULT))
+                    .satisfiesExactly(
+                            line -> assertThat(line).startsWith("The command line sets concord.servers"),
+                            line -> assertThat(line).contains("application-prod.properties sets concord.members"));
+        } finally {
+            System.setProperty("sun.java.command", command);
+        }
+    }
+
+    @Test
     void ownPropertiesPassedOnesAndInvalidFilesCauseNoWarning() throws IOException {
         addSpringBoot();
         write("application.properties", "concord.own=1\nconcord.cluster.name=test");

@@ -372,7 +372,7 @@ public abstract class CacheTarget {
     /** Returns a sentence to append to the failure's message if JSON could store the value; otherwise an empty text. */
     public final String jsonAdvice(Throwable failure) {
         return CacheFailures.HAS_CONCORD && ConcordAccessLimits.isUnserializableValue(failure)
-                ? ". To store such values as JSON, set concord.caches." + name + ".marshaller=json"
+                ? ". Or add Jackson and store such values as JSON, with concord.caches." + name + ".marshaller=json"
                 : "";
     }
 

@@ -37,7 +37,7 @@ final class UnusedStoreCheck {
                 .warn(
                         "Spring's caches use the application's cache manager bean {} instead of Concord, so these settings do not apply to them: {}. To use"
                                 + " Concord, remove that bean, or declare it with @Bean(defaultCandidate = false) to keep both. To keep it as it is and end this"
-                                + " warning, set {} to its type, as in {}=caffeine",
+                                + " warning, set {} to its type, as in {}=caffeine, or concord.enabled=false if nothing uses Concord",
                         others,
                         String.join(", ", unused),
                         TYPE,

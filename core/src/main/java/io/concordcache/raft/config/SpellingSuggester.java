@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Suggests the known word for a misspelled one. */
-final class SpellingSuggester {
+public final class SpellingSuggester {
     private static final int SHORTEST_PART = 4;
     /** Longer input is not a typo, and comparing it would be slow. */
     private static final int LONGEST_WORD = 500;
@@ -20,7 +20,7 @@ final class SpellingSuggester {
      * word that contains the given one ({@code timeout} suggests {@code operation-timeout}), has the same last segment,
      * or is contained in it.
      */
-    static Optional<String> suggest(String word, Collection<String> known) {
+    public static Optional<String> suggest(String word, Collection<String> known) {
         if (word.length() > LONGEST_WORD) {
             return Optional.empty();
         }

@@ -177,7 +177,8 @@ public record RegionSettings(
             String last = key.substring(key.lastIndexOf('.') + 1);
             if (!GLOBAL.contains(key)) {
                 if (!PER_REGION.contains(last)) {
-                    throw new CacheException("unknown setting " + PREFIX + key + "; known settings are "
+                    throw new CacheException("unknown setting " + PREFIX + key + MisplacedSettings.adviceFor(key)
+                            + "; known settings are "
                             + String.join(", ", GLOBAL) + ", and for regions " + String.join(", ", PER_REGION)
                             + " (" + PREFIX + "<region>.time-to-live)");
                 }
