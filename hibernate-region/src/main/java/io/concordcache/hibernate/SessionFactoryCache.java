@@ -446,6 +446,7 @@ final class SessionFactoryCache implements RegionContext {
             poller.close();
         }
         synchronized (regions) {
+            regions.forEach(BaseRegion::destroy); // Hibernate omits some, such as the timestamps region
             regions.clear();
             isReady = false;
         }

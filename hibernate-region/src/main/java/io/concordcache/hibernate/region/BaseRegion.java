@@ -422,7 +422,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         writer().discard(key);
     }
 
-    /** Releases this node's resources. The region remains in the store. */
+    /** Releases this node's resources. The region remains in the store. Idempotent. */
     @Override
     public final void destroy() {
         counters.close();

@@ -23,6 +23,7 @@ public final class RegionCounters implements AutoCloseable {
 
     private final Supplier<@Nullable RemovalSource> reader;
     private CacheStore.@Nullable Subscription registration;
+    private boolean isClosed;
 
     /** @param reader returns null until the region is open */
     RegionCounters(Supplier<@Nullable RemovalSource> reader) {
@@ -85,9 +86,9 @@ public final class RegionCounters implements AutoCloseable {
         return waitedNanos.sum();
     }
 
-    /** Publishes the counts in the store's metrics, unless they are already published. */
+    /** Publishes the counts in the store's metrics, unless they are already published. A region may still open after it was closed. */
     public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
-        if (registration == null) {
+        if (registration == null && !isClosed) {
             CacheStore.Subscription ofRegion = store.countUse(
                     cacheName,
                     () -> new CacheUse(new RegionUse(localHits(), remoteHits(), misses(), waits(), waitedNanos())));
@@ -102,6 +103,7 @@ public final class RegionCounters implements AutoCloseable {
     /** Ends the registration. The store keeps the final counts. */
     @Override
     public synchronized void close() {
+        isClosed = true;
         if (registration != null) {
             registration.close();
             registration = null;
