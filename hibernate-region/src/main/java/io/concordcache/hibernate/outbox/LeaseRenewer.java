@@ -19,12 +19,20 @@ final class LeaseRenewer implements OutboxLease.Database {
     private static final int ATTEMPTS = 3;
 
     private static final String SILENT = "the store does not respond. Check its health and the network";
+    /** A statement that waits in a pooler cannot be told from one that waits in the database. */
+    private static final String POOLER =
+            ". Behind PgBouncer in transaction mode, all server connections may be busy: raise its pool_size above the sum of the instances' pools";
+
     private static final String BLOCKED =
-            "the database is slow, or a transaction has locked the lease. Look for an instance that is frozen or cannot reach the store, and stop it";
+            "the database is slow, or a transaction has locked the lease. Look for an instance that is frozen or cannot reach the store, and stop it"
+                    + POOLER;
+    private static final String NO_CONNECTION =
+            "the pool has not replaced the lease's connection. Check the database and the pool's size" + POOLER;
     private static final String REPLAYING =
             "the outbox is being replayed. If that lasts, look for an instance that cannot reach the store, and stop it";
     private static final String LATE =
-            "a renewal was late. Check the database's response time, and this instance's CPU load and GC pauses";
+            "a renewal was late. Check the database's response time, and this instance's CPU load and GC pauses"
+                    + POOLER;
 
     private final SecureRandom tokens = new SecureRandom();
     private final OutboxLease lease = new OutboxLease(System::nanoTime, tokens::nextLong);
@@ -107,8 +115,6 @@ final class LeaseRenewer implements OutboxLease.Database {
         if (probe.isSilentFor(INTERVAL)) {
             return SILENT;
         }
-        return connection.isWaiting()
-                ? "the pool has not replaced the lease's connection. Check the database and the pool's size"
-                : Objects.requireNonNullElse(failure, step);
+        return connection.isWaiting() ? NO_CONNECTION : Objects.requireNonNullElse(failure, step);
     }
 }

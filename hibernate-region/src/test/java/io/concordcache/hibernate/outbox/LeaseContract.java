@@ -55,8 +55,9 @@ abstract class LeaseContract extends LeaseFixture {
                     .isOne();
             other.setAmount(2, 5);
             eventually()
-                    .until(() ->
-                            log.all().stream().anyMatch(line -> line.contains("a transaction has locked the lease")));
+                    .until(() -> log.all().stream()
+                            .anyMatch(line ->
+                                    line.contains("a transaction has locked the lease") && line.contains("PgBouncer")));
             assertThat(Databases.selects(other.factory(), () -> other.amount(1)))
                     .isOne();
             session.getTransaction().commit();

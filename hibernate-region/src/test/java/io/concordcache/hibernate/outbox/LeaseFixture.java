@@ -99,7 +99,7 @@ abstract class LeaseFixture {
             new HashMap<>(Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-lease", "true"));
     final HikariConfig poolConfig = new HikariConfig();
     final LogLines log = new LogLines("io.concordcache.hibernate");
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>(List.of(store, log));
+    final Deque<AutoCloseable> resources = new ArrayDeque<>(List.of(store, log));
     String url;
 
     String createDatabase() throws IOException {
