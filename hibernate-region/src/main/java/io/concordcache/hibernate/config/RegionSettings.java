@@ -81,7 +81,7 @@ import org.jspecify.annotations.Nullable;
  * @param readTimeout how long a read waits for a cluster: 1 ms to 1 m, {@link ReadDeadline#ADAPTIVE} (the default), or null for the
  *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
- * @param outboxLease whether hits need a lease in the database, which commits through the outbox wait for; false by default
+ * @param leaseMode whether hits need a lease in the database, which commits through the outbox wait for; off by default
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
  * @param verify the comparison of hits with the database; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
@@ -109,7 +109,7 @@ public record RegionSettings(
         boolean standingLocks,
         @Nullable Duration readTimeout,
         Duration outboxPoll,
-        boolean outboxLease,
+        LeaseMode leaseMode,
         SqlChangeSettings sqlChanges,
         VerifySettings verify,
         String namespace,
@@ -261,8 +261,9 @@ public record RegionSettings(
         }
     }
 
-    private static boolean parseOutboxLease(Map<String, Object> ours) {
-        boolean isOn = parse(ours, OUTBOX_LEASE, false, Switches::parse, "true or false");
+    private static LeaseMode parseOutboxLease(Map<String, Object> ours) {
+        LeaseMode mode = parse(ours, OUTBOX_LEASE, LeaseMode.OFF, LeaseMode::parse, "true, false or all");
+        boolean isOn = mode != LeaseMode.OFF;
         if (isOn && parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL) == LockFailurePolicy.DEGRADE) {
             throw new CacheException(PREFIX + OUTBOX_LEASE
                     + " cannot protect the commits of on-unavailable=degrade; set on-unavailable=outbox");
@@ -271,18 +272,23 @@ public record RegionSettings(
             throw new CacheException(PREFIX + OUTBOX_POLL + " has no effect with " + OUTBOX_LEASE
                     + ", whose renewals read the outbox; remove it");
         }
-        return isOn;
+        return mode;
     }
 
     /** Returns whether the properties switch the outbox lease on. Validates only that setting. */
     public static boolean usesOutboxLease(Map<String, Object> all) {
-        return parseOutboxLease(
-                Map.of(OUTBOX_LEASE, Objects.requireNonNullElse(all.get(PREFIX + OUTBOX_LEASE), false)));
+        return parseOutboxLease(Map.of(OUTBOX_LEASE, Objects.requireNonNullElse(all.get(PREFIX + OUTBOX_LEASE), false)))
+                != LeaseMode.OFF;
     }
 
-    /** Returns false if this node, or others that it expects, may commit without a soft lock. */
-    public boolean allCommitsLock() {
-        return onUnavailable == LockFailurePolicy.FAIL && !outboxLease;
+    /** Returns whether this node has the outbox lease. */
+    public boolean outboxLease() {
+        return leaseMode != LeaseMode.OFF;
+    }
+
+    /** Returns false if this node, or others that it expects, may commit with neither a soft lock nor the outbox lease. */
+    public boolean allCommitsLockOrLease() {
+        return leaseMode == LeaseMode.ALL || (leaseMode == LeaseMode.OFF && onUnavailable == LockFailurePolicy.FAIL);
     }
 
     private static SqlChangeSettings parseSqlChanges(Map<String, Object> ours) {

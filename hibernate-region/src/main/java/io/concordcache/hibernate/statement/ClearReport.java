@@ -181,7 +181,7 @@ public final class ClearReport {
         Set<String> foreignKey = rule.link().keySet();
         List<String> rowKey = mapping.table(child).rowKey();
         boolean isNoticed = (!rowKey.isEmpty() && foreignKey.containsAll(rowKey))
-                || (context.settings().allCommitsLock()
+                || (context.settings().allCommitsLockOrLease()
                         && !PathChecks.witnesses(context, child, foreignKey).isEmpty());
         String write = (referenced == null ? "a delete from " : "a change of " + String.join(", ", referenced) + " in ")
                 + parent.name() + ", which cascades to " + child;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** What the outbox lease permits (ADR 54): hits, and giving up on a silent store. Without the setting it restricts nothing. Thread-safe. */
+/** What the outbox lease permits (ADR 54): hits, conflict checks, and giving up on a silent store. Without the setting it restricts nothing. Thread-safe. */
 public final class LeaseGate {
     private static final long POLL_MILLIS = 50;
 
@@ -40,6 +40,11 @@ public final class LeaseGate {
     /** Must be called before the store is read. Loads and evictions need no lease. */
     public boolean allowsHits() {
         return !isEnabled || lease.isHeld.getAsBoolean();
+    }
+
+    /** Returns whether the store knows of each commit so far that has relied on the lease. Must be called before conflict checks are sent. */
+    public boolean allowsChecks() {
+        return allowsHits();
     }
 
     /** Returns whether this node's commits are safe without a soft lock. */

@@ -369,9 +369,9 @@ public final class StoreConnection implements AutoCloseable {
         return clearer;
     }
 
-    /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit without a lock. */
+    /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit with neither a lock nor the outbox lease. */
     public boolean detectsConflicts() {
-        return settings.allCommitsLock() && clearer.hasPrefixLocks();
+        return settings.allCommitsLockOrLease() && clearer.hasPrefixLocks();
     }
 
     public RecentLoads recentLoads() {

@@ -176,9 +176,11 @@ public final class SessionLocks {
             discardFillsIfAborted();
         }
         if (purpose == Purpose.WRITE && hasChanged()) {
+            // Asked between the statements and the checks, which cannot see a commit that is still in the outbox.
+            boolean areChecksValid = store.lease().allowsChecks();
             List<ConflictCheck> failed = lock.acquireOrProceed(allLocks());
             if (!conditional.isEmpty()) {
-                collect(() -> conditional.resolve(failed));
+                collect(() -> conditional.resolve(areChecksValid ? failed : conditional.checks()));
             }
         } else if (hasChanged() && !lock.tryAcquire()) {
             complete(false);

@@ -72,6 +72,18 @@ class WriteSafeguardTest {
                 .isEmpty();
     }
 
+    @Test
+    void noPageIsStaleWithConflictChecksUnderTheOutboxLease() {
+        assertThat(staleAfter(
+                        Stores.local(System::currentTimeMillis),
+                        Map.of(
+                                "hibernate.cache.concord.on-unavailable",
+                                "outbox",
+                                "hibernate.cache.concord.outbox-lease",
+                                "all")))
+                .isEmpty();
+    }
+
     private CacheStore sabotagedStore() {
         return new ForwardingStore(Stores.local(System::currentTimeMillis)) {
             @Override

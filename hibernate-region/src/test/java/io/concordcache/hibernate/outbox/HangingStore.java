@@ -15,6 +15,9 @@ import java.util.function.Predicate;
 final class HangingStore extends ForwardingStore {
     private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
     private volatile Predicate<Command> trigger = command -> false;
+    private volatile Predicate<Command> cutOffTrigger = command -> false;
+    private volatile CompletableFuture<Void> replays = CompletableFuture.completedFuture(null);
+    private volatile Thread holder;
     private volatile String outage;
     private volatile Runnable listener = () -> {};
 
@@ -32,6 +35,16 @@ final class HangingStore extends ForwardingStore {
         trigger = kind::isInstance;
     }
 
+    void cutOffAt(Predicate<Command> condition) {
+        cutOffTrigger = condition;
+    }
+
+    /** Delays the soft locks of all other threads, and so each replay of the outbox, until {@link #resume}. */
+    void holdReplays() {
+        replays = new CompletableFuture<>();
+        holder = Thread.currentThread();
+    }
+
     /** Fails all further calls at once, as the circuit breaker does. */
     void cutOff() {
         outage = "no quorum is reachable";
@@ -39,8 +52,10 @@ final class HangingStore extends ForwardingStore {
 
     void resume() {
         trigger = command -> false;
+        cutOffTrigger = command -> false;
         outage = null;
         resumed.complete(null);
+        replays.complete(null);
         listener.run();
     }
 
@@ -54,6 +69,12 @@ final class HangingStore extends ForwardingStore {
     public CompletableFuture<List<Outcome>> submit(Command command) {
         if (trigger.test(command)) {
             hang();
+        }
+        if (cutOffTrigger.test(command)) {
+            cutOff();
+        }
+        if (command instanceof Command.SoftLock && !Thread.currentThread().equals(holder)) {
+            replays.join();
         }
         return outage != null
                 ? CompletableFuture.failedFuture(new StoreUnavailableException(outage))

@@ -66,6 +66,6 @@ class LeaseStartupTest extends LeaseFixture {
         settings.put(PREFIX + "on-unavailable", "degrade");
         assertRefused("cannot protect the commits");
         settings.put(PREFIX + "outbox-lease", "1s");
-        assertRefused("expected true or false");
+        assertRefused("expected true, false or all");
     }
 }
