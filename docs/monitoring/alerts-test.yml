@@ -181,3 +181,16 @@ tests:
           - {labels: '{alertname="ConcordWrongHits", role="Restarts"}', value: 1}
           - {labels: '{alertname="ConcordWrongHits", role="ClientAppears"}', value: 1}
       - {expr: ALERTS, eval_time: 36m}
+
+  - name: a certificate enters the last part of its lifetime, and is renewed
+    interval: 1m
+    input_series:
+      - {series: 'concord_tls_expiring{job="shop", instance="a", kind="certificate"}', values: '0x10 1x20 0x10'}
+      - {series: 'concord_tls_expiring{job="shop", instance="a", kind="authority"}', values: '0x42'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="ConcordCertificateExpires", kind="certificate"}', value: 1}
+      - {expr: ALERTS, eval_time: 40m}

@@ -27,6 +27,13 @@ groups:
         annotations:
           summary: More than 3 leader changes in {{ $labels.cluster }} in a week
           description: Check for GC pauses, CPU starvation, a slow disk or packet loss.
+      - alert: ConcordCertificateExpires
+        expr: concord_tls_expiring == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The TLS {{ $labels.kind }} of {{ $labels.instance }} expires soon, or has expired
+          description: Open connections outlive it, but new ones fail, as at the next failover. Replace the files; no restart is needed.
       - alert: ConcordLag
         expr: concord_raft_lag_seconds > 1
         for: 1m

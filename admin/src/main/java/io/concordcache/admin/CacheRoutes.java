@@ -113,6 +113,7 @@ final class CacheRoutes {
                                 "creation", CacheText.shown(expiry.onCreation()),
                                 "access", CacheText.shown(expiry.onAccess()),
                                 "update", CacheText.shown(expiry.onUpdate())),
+                "ttl", CacheText.timeToLive(definition),
                 "attributes", Amendment.plain(definition).attributes(),
                 "roles", ClusterRoutes.roles(request.caller().roles(definition.name())));
         Stored stored = counted == null ? null : counted.stored();

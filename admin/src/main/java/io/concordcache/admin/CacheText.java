@@ -76,6 +76,19 @@ public final class CacheText {
         }
     }
 
+    /** Describes a cache's expiry for a table, such as {@code 10m}, {@code 30m idle}, {@code none} or {@code custom}. */
+    public static String timeToLive(CacheDefinition definition) {
+        if (!ExpiryAttribute.isByRule(definition)) {
+            return "custom";
+        }
+        ExpiryRule rule = definition.expiry();
+        if (rule.onCreation().equals(Expiry.ETERNAL)) {
+            return "none";
+        }
+        return Durations.print(Duration.ofMillis(rule.onCreation().millis()))
+                + (rule.onAccess().equals(Expiry.UNCHANGED) ? "" : " idle");
+    }
+
     /** Formats an expiry as {@code never}, {@code unchanged} or a duration. */
     public static String shown(Expiry expiry) {
         if (expiry.equals(Expiry.ETERNAL)) {

@@ -36,6 +36,16 @@ record CallerPermissions(CallerIdentity identity, @Nullable Grants grants) {
         }
     }
 
+    /** Returns whether the caller has the access role {@code admin} for the whole cluster. */
+    boolean isAdmin() {
+        try {
+            require(Needs::cluster);
+            return true;
+        } catch (RequestRejectedException e) {
+            return false;
+        }
+    }
+
     Set<Role> roles(String cacheName) {
         return grants == null ? ALL : grants.roles(identity, cacheName);
     }

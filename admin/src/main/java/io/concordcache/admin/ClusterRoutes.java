@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ClusterDiagnostics;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ConcordRelease;
@@ -114,6 +115,8 @@ final class ClusterRoutes {
         StoreMetrics.MemberMetrics own = metrics.member();
         ShardMetrics.Kind shard = metrics.sharding().kind();
         Map<String, String> releases = ConcordRelease.ofMembers(store.admin(), status);
+        ClusterDiagnostics all = ClusterDiagnostics.of(store.admin(), status);
+        ClusterDiagnostics diagnostics = request.caller().isAdmin() ? all : all.withoutAddresses();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         for (MemberStatus member : status.members()) {
             StoreMetrics.LeasedClients clients = member.clients();
@@ -160,7 +163,9 @@ final class ClusterRoutes {
                     "problem",
                     member.problem(),
                     "release",
-                    releases.get(member.member().id())));
+                    releases.get(member.member().id()),
+                    "certificateExpires",
+                    diagnostics.firstExpiry(member.member().name())));
         }
         boolean isLevelKnown = status.knowsFeatureLevel();
         return AdminResponse.json(Json.object(
@@ -182,10 +187,26 @@ final class ClusterRoutes {
                 status.leaderName(),
                 "term",
                 status.term(),
+                "recentElections",
+                diagnostics.recentElections(),
+                "warnings",
+                diagnostics.warnings(),
+                "clients",
+                diagnostics.clients().stream().map(ClusterRoutes::client).toList(),
                 "regions",
                 regions(status, request),
                 "members",
                 members));
+    }
+
+    private static Map<String, @Nullable Object> client(ClusterDiagnostics.Client client) {
+        return Json.object(
+                "address", client.address(),
+                "release", client.release(),
+                "members", client.members(),
+                "delaysWrites", client.delaysWrites(),
+                "writeDelayMillis", client.writeDelayMillis(),
+                "certificateExpires", ClusterDiagnostics.firstExpiry(client.certificates()));
     }
 
     /** Sums over the members, for the Hibernate regions on which the caller has an access role. */

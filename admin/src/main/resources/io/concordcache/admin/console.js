@@ -303,6 +303,13 @@ function clientRow(member) {
     ...cells([member.clients, member.copies, member.awaitedDrops], 'number wide'));
 }
 
+function eachClientRow(client) {
+  return row(
+    element('td', client.address ?? 'hidden'), element('td', client.release ?? 'unknown'), element('td', client.members.join(', '), 'wide'),
+    element('td', client.certificateExpires ?? '–', 'wide'),
+    element('td', client.delaysWrites ? 'by ' + count(client.writeDelayMillis) + ' ms' : 'no', client.delaysWrites ? 'problem' : ''));
+}
+
 function shardRow(shard) {
   const slots = count(shard.slots) + (shard.slots === shard.targetSlots ? '' : ' of ' + count(shard.targetSlots));
   return row(
@@ -358,7 +365,7 @@ function cacheRow(cache, reads) {
   }
   return row(
     name, element('td', count(cache.entries), 'number'), element('td', bytes(cache.bytes), 'number'),
-    element('td', bounds.join(', ') || '–', 'number wide'),
+    element('td', bounds.join(', ') || '–', 'number wide'), element('td', cache.ttl, 'number wide'),
     element('td', count(reads?.hits), 'number'), element('td', hitRatio(Number(reads?.hits), Number(reads?.misses)), 'number'),
     element('td', count(cache.puts), 'number wide'), element('td', count(cache.evictions), 'number wide'),
     element('td', count(cache.expirations), 'number wide'), actions);
@@ -729,7 +736,8 @@ $('add-member').addEventListener('submit', event => {
 // Polling
 
 function pill(good, text) {
-  $('health').className = 'pill ' + (good ? 'good' : 'bad');
+  $('health').classList.toggle('good', good);
+  $('health').classList.toggle('bad', !good);
   if ($('health').textContent !== text) {
     $('health').textContent = text;
   }
@@ -781,7 +789,14 @@ function showStatus(health, status) {
   $('feature-level').textContent = describeFeatureLevel(status);
   fill($('client-rows'), status.members, clientRow);
   $('state').classList.toggle('warn', health.healthy);
-  banner($('state'), condition(health, status.members, status.memoryWarning));
+  $('each-client').hidden = !status.clients.length;
+  fill($('each-client-rows'), status.clients, eachClientRow);
+  $('elections').textContent = status.recentElections === null ? '' : 'Leader changes in the last hour: ' + status.recentElections + '.';
+  const expiry = status.members.map(member => member.certificateExpires).filter(Boolean).sort()[0];
+  $('certificates').textContent = expiry ? 'The first of the members’ certificates expires at ' + expiry + '.' : '';
+  const warnings = status.warnings.map(warning => warning[0].toUpperCase() + warning.slice(1) + '.');
+  $('health').classList.toggle('warn', warnings.length > 0);
+  banner($('state'), [condition(health, status.members, status.memoryWarning), ...warnings].filter(Boolean).join(' '));
   const isAddedShard = status.shard === 'added';
   $('added-shard').hidden = !isAddedShard;
   $('caches').hidden = isAddedShard;

@@ -9,10 +9,13 @@ import com.google.gson.JsonParser;
 import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.access.AuditLog;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
@@ -126,6 +129,24 @@ class AccessControlIT {
         assertProblem(as(null, end), 401, "unauthenticated");
         assertProblem(as(AdminPortFixture.WRITER, end), 403, "forbidden");
         assertThat(as(AdminPortFixture.ADMIN, end).status()).isEqualTo(204);
+    }
+
+    @Test
+    void onlyAnAdministratorSeesTheAddressesOfClients() {
+        List<Member> servers =
+                List.of(guarded.store().admin().status().members().get(0).member());
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", servers))) {
+            await().untilAsserted(() ->
+                    assertThat(statusFor(AdminPortFixture.ADMIN)).contains("\"clients\":[{\"address\":\"127.0.0.1:"));
+            await().untilAsserted(() -> assertThat(statusFor(AdminPortFixture.READER))
+                    .contains("\"clients\":[{\"address\":null,\"release\":\""));
+        }
+    }
+
+    private static String statusFor(String token) throws Exception {
+        return guarded.get("/v1/status", "Authorization", "Bearer " + token)
+                .body()
+                .replaceAll("\\s", "");
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -138,6 +139,16 @@ public class ForwardingStore implements CacheStore {
     public CacheInfo cache(String name, ReadLevel level) {
         beforeCall();
         return store.cache(name, level);
+    }
+
+    @Override
+    public List<CacheInfo> caches(Set<String> names) {
+        return store.caches(names);
+    }
+
+    @Override
+    public boolean hasSameDefinitions(List<CacheInfo> listed) {
+        return store.hasSameDefinitions(listed);
     }
 
     @Override

@@ -199,6 +199,10 @@ final class CacheComponents<K, V> {
         return store.matches(info);
     }
 
+    String name() {
+        return name;
+    }
+
     /** See {@link CacheRecreator#onListed}. */
     void onListed(long listedId, long rollbacksBefore) {
         store.onListed(listedId, rollbacksBefore);

@@ -11,6 +11,7 @@ import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Polls a store's cache definitions every two seconds, logs changes and applies them to the caches open in this JVM.
+ * Polls the definitions of the caches that are open in this JVM every two seconds, logs changes and applies them.
  * All managers of a store share one poller; its thread stops when the last of them closes. Thread-safe.
  */
 final class DefinitionPoller {
@@ -39,6 +40,10 @@ final class DefinitionPoller {
     private final Set<ConcordCacheManager> managers = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Map<Long, CacheDefinition> known = new HashMap<>();
+
+    /** The ids in {@link #known} whose caches were not open at the last listing. */
+    private Set<Long> notOpen = new HashSet<>();
+
     private @Nullable Thread thread;
 
     /** The listing that all open caches have applied; null if there is none. */
@@ -57,6 +62,7 @@ final class DefinitionPoller {
     /** Records the definition of a cache that is about to be opened or changed, as the baseline for logging changes. */
     synchronized void recordBaseline(CacheInfo cache) {
         known.putIfAbsent(cache.id(), cache.definition());
+        notOpen.remove(cache.id());
     }
 
     synchronized void add(ConcordCacheManager manager) {
@@ -91,7 +97,7 @@ final class DefinitionPoller {
         synchronized (this) {
             listed = managers.isEmpty() || rollbacks != appliedRollbacks ? null : applied;
         }
-        return listed != null && store.hasSameCaches(listed);
+        return listed != null && store.hasSameDefinitions(listed);
     }
 
     private synchronized boolean shouldContinue() {
@@ -114,33 +120,58 @@ final class DefinitionPoller {
     private void pollOnce() {
         List<CacheComponents<?, ?>> open =
                 new ArrayList<>(); // collected first: the response may lack caches opened later
+        Map<Long, CacheDefinition> baselines;
         long began;
         synchronized (this) {
             applied = null;
             began = ++generation;
             managers.forEach(manager -> open.addAll(manager.openCaches()));
+            baselines = Map.copyOf(known);
         }
         if (open.isEmpty()) {
             return;
         }
         long rollbacks = store.rollbacks();
-        List<CacheInfo> all = store.caches();
+        Set<String> openNames = open.stream().map(CacheComponents::name).collect(Collectors.toSet());
+        Set<String> names = new HashSet<>(openNames);
+        baselines.values().forEach(definition -> names.add(definition.name()));
+        List<CacheInfo> all = store.caches(names);
         logChanges(all);
+        Map<String, CacheInfo> byName = new HashMap<>();
+        all.forEach(info -> byName.put(info.definition().name(), info));
+        forgetClosed(baselines, openNames, byName);
         for (CacheComponents<?, ?> cache : open) {
-            CacheInfo listed = all.stream().filter(cache::matches).findFirst().orElse(null);
+            CacheInfo named = byName.get(cache.name());
+            CacheInfo listed = cache.matches(named) ? named : null;
             if (listed != null) {
                 cache.onListed(listed.id(), rollbacks);
             }
             cache.applyDefinition(listed);
         }
         synchronized (this) {
-            applied = began == generation ? all : null;
+            // A probe would not notice that a missing cache has been created.
+            applied = began == generation && byName.keySet().containsAll(openNames) ? all : null;
             appliedRollbacks = rollbacks;
         }
     }
 
+    /** Drops the baselines of destroyed caches, and of those that were not open at two listings: one may be about to open. */
+    private synchronized void forgetClosed(
+            Map<Long, CacheDefinition> baselines, Set<String> open, Map<String, CacheInfo> listed) {
+        Set<Long> closed = new HashSet<>();
+        baselines.forEach((id, definition) -> {
+            CacheInfo now = listed.get(definition.name());
+            boolean isOpen = open.contains(definition.name());
+            if (now == null || now.id() != id || (!isOpen && notOpen.contains(id))) {
+                known.remove(id);
+            } else if (!isOpen) {
+                closed.add(id);
+            }
+        });
+        notOpen = closed;
+    }
+
     private synchronized void logChanges(List<CacheInfo> all) {
-        known.keySet().retainAll(all.stream().map(CacheInfo::id).collect(Collectors.toSet()));
         for (CacheInfo info : all) {
             CacheDefinition now = info.definition();
             CacheDefinition before = known.replace(info.id(), now);

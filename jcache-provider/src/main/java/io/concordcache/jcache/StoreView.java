@@ -32,6 +32,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -346,6 +347,16 @@ final class StoreView implements InstrumentedStore {
     @Override
     public List<CacheInfo> caches() {
         return store.caches();
+    }
+
+    @Override
+    public List<CacheInfo> caches(Set<String> names) {
+        return store.caches(names);
+    }
+
+    @Override
+    public boolean hasSameDefinitions(List<CacheInfo> listed) {
+        return store.hasSameDefinitions(listed);
     }
 
     @Override

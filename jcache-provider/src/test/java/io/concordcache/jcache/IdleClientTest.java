@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
 import javax.cache.Cache;
@@ -118,6 +119,20 @@ class IdleClientTest {
             await().until(() -> idle.store().hasSameCaches(listed));
             change.run();
             assertThat(idle.store().hasSameCaches(listed)).isFalse();
+        }
+    }
+
+    @Test
+    void aProbeOfSomeCachesDetectsOnlyTheirChanges() {
+        create("own");
+        for (Runnable change : List.<Runnable>of(
+                () -> connect("caches.own.max-entries=5").getCache("own"), () -> writer.destroyCache("own"))) {
+            var listed = idle.store().caches(Set.of("own", "missing"));
+            assertThat(listed).hasSize(1);
+            create("foreign-" + listed.get(0).definition().maxEntries());
+            await().until(() -> idle.store().hasSameDefinitions(listed));
+            change.run();
+            assertThat(idle.store().hasSameDefinitions(listed)).isFalse();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.metrics;
 
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EventGaps;
@@ -40,6 +41,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +187,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<RoleSeries, List<Meter>> roleMeters = new HashMap<>();
         private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
         private final Map<OutboxLeases, List<Meter>> leaseMeters = new HashMap<>();
+        private final Map<CertificateValidity.Kind, List<Meter>> certificateMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
         private final RoleClearMeters roleClears;
@@ -481,6 +484,13 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     leaseMeters,
                     leases.isEmpty() ? Set.of() : Set.of(leases),
                     all -> new OutboxLeaseMeters(all, tags).register(registry));
+            StoreInstruments instruments = StoreInstruments.of(store);
+            syncMeters(
+                    certificateMeters,
+                    instruments.certificates().stream()
+                            .map(CertificateValidity::kind)
+                            .collect(Collectors.toSet()),
+                    kind -> new CertificateMeters(instruments, kind, tags).register(registry));
         }
 
         private List<Meter> bindRole(RoleSeries series) {
@@ -656,6 +666,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));
             shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
             leaseMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            certificateMeters.values().forEach(meters -> meters.forEach(registry::remove));
             sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             roleMeters.values().forEach(meters -> meters.forEach(registry::remove));

@@ -16,6 +16,7 @@ import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.OutboxLeases;
 import io.concordcache.raft.store.RoleClears;
@@ -373,5 +374,28 @@ class ConcordMetricsTest {
         store.close();
         assertThat(Health.of(store).healthy()).isFalse();
         assertThat(Health.of(store).lastError()).contains("closed");
+    }
+
+    @Test
+    void certificatesHaveMetersThatFollowARenewal() {
+        metrics.bindTo(registry);
+        long now = System.currentTimeMillis();
+        StoreInstruments instruments = StoreInstruments.of(store);
+        instruments.setCertificates(
+                () -> List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 0, now + 1000)));
+        metrics.refresh();
+        assertThat(gauge("concord.tls.expiring")).isEqualTo(1);
+        assertThat(registry.get("concord.tls.expiry.time")
+                        .tag("kind", "authority")
+                        .gauge()
+                        .value())
+                .isEqualTo((now + 1000) / 1000.0);
+
+        instruments.setCertificates(
+                () -> List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, now, 2 * now)));
+        assertThat(gauge("concord.tls.expiring")).isZero();
+        instruments.setCertificates(List::of);
+        metrics.refresh();
+        assertThat(registry.find("concord.tls.expiring").gauge()).isNull();
     }
 }

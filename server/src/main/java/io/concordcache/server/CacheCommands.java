@@ -60,7 +60,8 @@ final class CacheCommands {
                         "entries", size(store, info),
                         "max-entries", bound(info.definition().maxEntries()),
                         "max-bytes", bound(info.definition().maxBytes()),
-                        "partitioned", info.definition().isPartitioned()));
+                        "partitioned", info.definition().isPartitioned(),
+                        "ttl", CacheText.timeToLive(info.definition())));
             }
             target.output().printRecords(rows, "no caches");
             return 0;

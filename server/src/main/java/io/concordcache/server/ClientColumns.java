@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.store.ClusterDiagnostics;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
@@ -41,6 +42,16 @@ final class ClientColumns {
                 clients == null ? null : clients.waiting());
         row.putAll(activity(member.activity()));
         return row;
+    }
+
+    static Map<String, @Nullable Object> of(ClusterDiagnostics.Client client) {
+        return RecordPrinter.row(
+                "client", client.address(),
+                "release", client.release(),
+                "connected-to", String.join(",", client.members()),
+                "delays-writes", client.delaysWrites(),
+                "longest-delay-ms", client.writeDelayMillis(),
+                "certificate-expires", ClusterDiagnostics.firstExpiry(client.certificates()));
     }
 
     private static Map<String, @Nullable Object> activity(@Nullable ClientActivity activity) {

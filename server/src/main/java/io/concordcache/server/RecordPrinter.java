@@ -35,7 +35,7 @@ final class RecordPrinter {
         this.format = format;
     }
 
-    /** Builds a record from alternating names and values. Values are strings, numbers, booleans or null. */
+    /** Builds a record from alternating names and values. Values are strings, numbers, booleans or null; in JSON also lists of records. */
     static Map<String, @Nullable Object> row(@Nullable Object... namesAndValues) {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

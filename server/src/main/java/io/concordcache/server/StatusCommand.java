@@ -4,6 +4,7 @@ import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.ClusterDiagnostics;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ConcordRelease;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             "On the home shard's servers it shows all shards, and exits with 1 if any has no leader.",
             "The second table shows each member's clients. Local hits came from their near caches, remote reads from the"
                     + " member. Unacknowledged invalidations delay writes.",
+            "The last table shows each client. Its address needs the access role admin, and its release is unknown up to 0.6.0.",
             "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit.",
             "releases: unknown if the member does not respond, or if it or the reporting member runs 0.5.0 or older."
         },
@@ -38,19 +40,26 @@ final class StatusCommand extends SingleServerCommand {
      * The status of one Raft group.
      *
      * @param clients the rows of the second table
+     * @param eachClient the rows of the third table
      * @param summary the fields that its members share
      * @param error why it cannot serve; null if it has a leader
      */
     private record Report(
             List<Map<String, @Nullable Object>> members,
             List<Map<String, @Nullable Object>> clients,
+            List<Map<String, @Nullable Object>> eachClient,
             Map<String, @Nullable Object> summary,
             @Nullable String error) {
 
         Report of(Topology.Shard shard) {
             Map<String, @Nullable Object> named = RecordPrinter.row("shard", shard.name());
             named.putAll(summary);
-            return new Report(members, clients, named, error == null ? null : "shard '" + shard.name() + "': " + error);
+            return new Report(
+                    members,
+                    clients,
+                    eachClient,
+                    named,
+                    error == null ? null : "shard '" + shard.name() + "': " + error);
         }
     }
 
@@ -100,15 +109,20 @@ final class StatusCommand extends SingleServerCommand {
             List<Map<String, @Nullable Object>> rows = servers.stream()
                     .map(server -> RecordPrinter.row("address", server.address(), "role", "unreachable"))
                     .toList();
-            return new Report(rows, List.of(), RecordPrinter.row(), String.valueOf(e.getMessage()));
+            return new Report(rows, List.of(), List.of(), RecordPrinter.row(), String.valueOf(e.getMessage()));
         }
     }
 
     private Report report(AdminClient server, ClusterStatus status) {
         Map<String, String> releases = ConcordRelease.ofMembers(server.admin(), status);
+        ClusterDiagnostics diagnostics = ClusterDiagnostics.of(server.admin(), status);
+        List<String> warnings = diagnostics.warnings();
         return new Report(
-                status.members().stream().map(member -> row(member, releases)).toList(),
+                status.members().stream()
+                        .map(member -> row(member, releases, diagnostics))
+                        .toList(),
                 status.members().stream().map(ClientColumns::table).toList(),
+                diagnostics.clients().stream().map(ClientColumns::of).toList(),
                 RecordPrinter.row(
                         "cluster-id",
                         status.id(),
@@ -121,13 +135,22 @@ final class StatusCommand extends SingleServerCommand {
                         "reported-by",
                         server.member().name(),
                         "releases",
-                        describeReleases(status, releases)),
+                        describeReleases(status, releases),
+                        "elections-last-hour",
+                        diagnostics.recentElections(),
+                        "first-certificate-expires",
+                        ClusterDiagnostics.firstExpiry(diagnostics.members().values().stream()
+                                .flatMap(member -> member.certificates().stream())
+                                .toList()),
+                        "warnings",
+                        warnings.isEmpty() ? null : String.join(". ", warnings)),
                 status.leader() == null
                         ? String.valueOf(Health.of(status, null, null).lastError())
                         : null);
     }
 
-    private Map<String, @Nullable Object> row(MemberStatus member, Map<String, String> releases) {
+    private Map<String, @Nullable Object> row(
+            MemberStatus member, Map<String, String> releases, ClusterDiagnostics diagnostics) {
         Map<String, @Nullable Object> row = RecordPrinter.row(
                 "member", member.member().name(),
                 "address", member.member().address(),
@@ -144,6 +167,16 @@ final class StatusCommand extends SingleServerCommand {
             row.put("warning", member.warning());
             row.put("problem", member.problem());
             row.put("release", releases.get(member.member().id()));
+            row.put(
+                    "certificate-expires",
+                    diagnostics.firstExpiry(member.member().name()));
+            row.put(
+                    "client-list",
+                    diagnostics.clients().stream()
+                            .filter(client ->
+                                    client.members().contains(member.member().name()))
+                            .map(ClientColumns::of)
+                            .toList());
         } else {
             row.putAll(MemoryColumns.table(member.memory()));
             row.put("problem", member.problem() == null ? member.warning() : member.problem());
@@ -168,6 +201,10 @@ final class StatusCommand extends SingleServerCommand {
             output.printRecords(report.members, "no members");
             output.printBlankLine();
             output.printRecords(report.clients, "clients unknown", report.summary);
+            if (!report.eachClient.isEmpty()) {
+                output.printBlankLine();
+                output.printRecords(report.eachClient, "");
+            }
         }
     }
 

@@ -1,15 +1,19 @@
 package io.concordcache.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,6 +99,25 @@ class CommandsTest {
         assertThat(run("members remove one --yes")).isEqualTo(1);
         assertThat(run("members add two=127.0.0.1:1")).isEqualTo(1);
         assertThat(err.toString()).contains("start it with join first");
+    }
+
+    @Test
+    void showsEachClientAndEachTtl() {
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(member)))) {
+            await().untilAsserted(() -> {
+                assertThat(run("status")).isZero();
+                assertThat(out())
+                        .containsPattern("elections-last-hour +\\d+\n")
+                        .containsPattern("CLIENT +RELEASE +CONNECTED-TO +DELAYS-WRITES .*\n(.*\n)*127.0.0.1:\\d+ +"
+                                + ConcordRelease.VERSION + " +one +false");
+            });
+            assertThat(run("status --output json")).isZero();
+            assertThat(out()).contains("\"client-list\": [{\"client\": \"127.0.0.1:");
+        }
+        assertThat(run("cache create timed --ttl 10m")).isZero();
+        assertThat(run("cache list")).isZero();
+        assertThat(out()).containsPattern("TTL\n(.*\n)*timed .* 10m\n");
+        assertThat(run("cache destroy timed --yes")).isZero();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.ShardChange;
@@ -25,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards a client's administrative requests to a member. */
-final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source {
+final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDiagnostics.Source {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(80);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -66,6 +67,17 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source {
         try {
             return servers.send(new Request.Releases(ids), operationTimeout) instanceof Response.Releases known
                     ? known.versions()
+                    : Map.of();
+        } catch (StoreException e) {
+            return Map.of(); // an older member, or one that has just failed
+        }
+    }
+
+    @Override
+    public Map<String, MemberDiagnostics> diagnostics(List<String> ids) {
+        try {
+            return servers.send(new Request.Diagnostics(ids), operationTimeout) instanceof Response.Diagnostics known
+                    ? known.members()
                     : Map.of();
         } catch (StoreException e) {
             return Map.of(); // an older member, or one that has just failed

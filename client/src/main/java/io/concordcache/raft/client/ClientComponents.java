@@ -86,6 +86,9 @@ final class ClientComponents {
             }
             throw e;
         }
+        if (tls != null) {
+            instruments.setCertificates(tls::certificates);
+        }
         channels = home != null
                 ? new MemberChannels(home.relays, traces)
                 : new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);

@@ -35,10 +35,12 @@ public final class ClientCounters {
     private final Map<Class<?>, LongAdder> requests = new ConcurrentHashMap<>();
 
     void sent(Request request) {
-        if (request instanceof Request.CachesProbe) {
+        if (request instanceof Request.CachesProbe || request instanceof Request.SomeCachesProbe) {
             return;
         }
-        if (!(request instanceof Request.Caches || request instanceof Request.Progress)) {
+        if (!(request instanceof Request.Caches
+                || request instanceof Request.SomeCaches
+                || request instanceof Request.Progress)) {
             idleIntervals.setRelease(0);
         }
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();

@@ -1,10 +1,10 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.link.MemberStreams;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -12,6 +12,8 @@ import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class ClientLifecycle {
     private final ClientComponents components;
     private final ClientSettings settings;
     private final ServerPool servers;
+    private final String name = UUID.randomUUID().toString();
 
     ClientLifecycle(ClientComponents components) {
         this.components = components;
@@ -40,8 +43,10 @@ final class ClientLifecycle {
         String who = "a client of " + (shard == null ? "" : "shard '" + shard + "' of ") + "cluster '"
                 + settings.clusterName() + "'";
         try {
+            introduce();
             servers.refresh(settings.operationTimeout());
-            checkServerRelease(components.catalog.caches());
+            var unused = components.catalog.caches(Set.of()); // waits for a quorum
+            checkServerRelease();
             scheduleMemberRefresh();
             moveToLeader();
             components.log.started(
@@ -70,18 +75,23 @@ final class ClientLifecycle {
     }
 
     /** Fails at the start instead of at the first stream. Servers that understand this probe also serve streams on links. */
-    private void checkServerRelease(List<CacheInfo> caches) {
+    private void checkServerRelease() {
         if (MemberStreams.supportsOlderMembers()) {
             return;
         }
         Member asked = servers.current();
         if (components
                 .channels
-                .call(asked, Request.CachesProbe.of(caches), settings.operationTimeout())
+                .call(asked, Request.CachesProbe.of(List.of()), settings.operationTimeout())
                 .handle((response, failure) -> ResponseMapper.isNotUnderstood(response))
                 .join()) {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, MemberStreams.tooOldMessage(asked));
         }
+    }
+
+    private void introduce() {
+        components.channels.introduce(
+                new Request.Introduction(name, ConcordRelease.VERSION, components.instruments.certificates()));
     }
 
     void preferLeader() {
@@ -110,6 +120,7 @@ final class ClientLifecycle {
 
     /** An idle client refreshes less often, but before its list is {@link ServerPool#STALE}. A lost connection still refreshes it at once. */
     private void refreshMembers() {
+        introduce(); // a certificate may have been renewed
         long idle = components.counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
             var unused = servers.refreshAsync(components.usageReporter.nextProbe())

@@ -33,6 +33,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +209,16 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     @Override
     public CacheDefinition serverDefinition(String name) {
         return components.catalog.serverDefinition(name);
+    }
+
+    @Override
+    public List<CacheInfo> caches(Set<String> names) {
+        return components.catalog.caches(names);
+    }
+
+    @Override
+    public boolean hasSameDefinitions(List<CacheInfo> listed) {
+        return !components.closed.get() && components.catalog.hasSameDefinitions(listed);
     }
 
     @Override

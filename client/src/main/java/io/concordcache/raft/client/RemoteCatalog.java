@@ -12,6 +12,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,11 +22,18 @@ import org.jspecify.annotations.Nullable;
 final class RemoteCatalog {
     private static final long CACHES_PROBE_MILLIS = 500;
 
+    /** After this time a server may have been upgraded. */
+    private static final long OLDER_SERVER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final ServerPool servers;
     private final MemberChannels channels;
     private final RemoteReader reads;
     private final ChangeFeeds feeds;
     private final Duration operationTimeout;
+    private volatile long olderUntilNanos = System.nanoTime();
+
+    /** The last listing, if the server could not select caches; otherwise null. */
+    private volatile @Nullable List<CacheInfo> allOfOlderServer;
 
     RemoteCatalog(
             ServerPool servers,
@@ -41,49 +49,92 @@ final class RemoteCatalog {
     }
 
     List<CacheInfo> caches() {
-        return Amendment.inForce(
-                sizedCaches().stream().map(Response.SizedCache::info).toList());
+        return inForce(list(new Request.Caches()));
+    }
+
+    private static List<CacheInfo> inForce(List<Response.SizedCache> caches) {
+        return Amendment.inForce(caches.stream().map(Response.SizedCache::info).toList());
+    }
+
+    List<CacheInfo> caches(Set<String> names) {
+        return inForce(listAtLeast(new Request.SomeCaches(List.copyOf(names), List.of()))).stream()
+                .filter(cache -> names.contains(cache.definition().name()))
+                .toList();
     }
 
     @Nullable
     CacheInfo cache(String name) {
-        return caches().stream()
-                .filter(cache -> cache.definition().name().equals(name))
-                .findFirst()
-                .orElse(null);
+        return caches(Set.of(name)).stream().findFirst().orElse(null);
     }
 
     long size(long cacheId) {
-        return sizedCaches().stream()
+        return listAtLeast(new Request.SomeCaches(List.of(), List.of(cacheId))).stream()
                 .filter(cache -> cache.info().id() == cacheId)
                 .mapToLong(Response.SizedCache::size)
                 .findFirst()
                 .orElse(0);
     }
 
-    private List<Response.SizedCache> sizedCaches() {
-        return reads.fromOneLog(ReadLevel.LINEARIZABLE, operationTimeout, this::listCaches, list -> {
-                    reads.recordIndex(list.index());
-                    reads.clock().observed(list.nowMillis());
-                })
+    /** A server of release 0.6.0 or older can only list all caches. */
+    private List<Response.SizedCache> listAtLeast(Request.SomeCaches some) {
+        if (!hasOlderServer()) {
+            try {
+                List<Response.SizedCache> found = list(some);
+                allOfOlderServer = null;
+                return found;
+            } catch (RequestRejectedException e) {
+                if (e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD) {
+                    throw e;
+                }
+                olderUntilNanos = System.nanoTime() + OLDER_SERVER_NANOS;
+            }
+        }
+        List<Response.SizedCache> all = list(new Request.Caches());
+        allOfOlderServer = inForce(all);
+        return all;
+    }
+
+    private boolean hasOlderServer() {
+        return System.nanoTime() - olderUntilNanos < 0;
+    }
+
+    private List<Response.SizedCache> list(Request request) {
+        return reads.fromOneLog(
+                        ReadLevel.LINEARIZABLE,
+                        operationTimeout,
+                        (timeout, check) -> send(request, timeout, check),
+                        list -> {
+                            reads.recordIndex(list.index());
+                            reads.clock().observed(list.nowMillis());
+                        })
                 .caches();
     }
 
-    private Response.CacheList listCaches(Duration timeout, Runnable check) {
-        if (servers.send(new Request.Caches(), timeout, ServerPool.attemptTimeout(timeout), check)
+    private Response.CacheList send(Request request, Duration timeout, Runnable check) {
+        if (servers.send(request, timeout, ServerPool.attemptTimeout(timeout), check)
                 instanceof Response.CacheList list) {
             return list;
         }
         throw new StoreUnavailableException("not read: a member sent an unexpected response");
     }
 
-    /** A listing also tells the end of the log, by which a feed detects that it has stalled. */
     boolean hasSameCaches(List<CacheInfo> listed) {
+        return isConfirmed(Request.CachesProbe.of(listed));
+    }
+
+    boolean hasSameDefinitions(List<CacheInfo> listed) {
+        List<CacheInfo> all = allOfOlderServer;
+        return all == null
+                ? isConfirmed(Request.SomeCachesProbe.of(listed))
+                : Set.copyOf(all).containsAll(listed) && hasSameCaches(all);
+    }
+
+    /** A listing also tells the end of the log, by which a feed detects that it has stalled. So only passive feeds allow a probe instead. */
+    private boolean isConfirmed(Request probe) {
         Member asked = feeds.memberOfPassiveFeeds(servers.current());
         try {
             return asked != null
-                    && channels.call(asked, Request.CachesProbe.of(listed), operationTimeout)
-                                    .get(CACHES_PROBE_MILLIS, TimeUnit.MILLISECONDS)
+                    && channels.call(asked, probe, operationTimeout).get(CACHES_PROBE_MILLIS, TimeUnit.MILLISECONDS)
                             instanceof Response.Done;
         } catch (ExecutionException | TimeoutException e) {
             return false;

@@ -39,6 +39,7 @@ public final class MemberChannels implements AutoCloseable {
 
     private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
     private volatile LinkHistory.@Nullable Listener historyListener;
+    private volatile Request.@Nullable Introduction introduction;
     private volatile boolean closed;
 
     /** Receives connection events, on threads that must not be blocked. */
@@ -112,6 +113,14 @@ public final class MemberChannels implements AutoCloseable {
         historyListener = to;
     }
 
+    /** Describes this client on each connection, including the open ones if the description has changed. Call it from one thread at a time. */
+    public void introduce(Request.Introduction now) {
+        if (!now.equals(introduction)) {
+            introduction = now;
+            connections.values().forEach(MemberConnection::introduce);
+        }
+    }
+
     /** Sends this cluster id with later calls, so that members of another cluster reject them. */
     public void setClusterId(Supplier<ClusterId> id) {
         clusterId = id;
@@ -153,6 +162,7 @@ public final class MemberChannels implements AutoCloseable {
         return !(request instanceof Request.Position
                 || request instanceof Request.Fence
                 || request instanceof Request.CachesProbe
+                || request instanceof Request.SomeCachesProbe
                 || request instanceof Request.AccessSample
                 || request instanceof Request.AbsenceCause
                 || request instanceof Request.Watch
@@ -180,7 +190,8 @@ public final class MemberChannels implements AutoCloseable {
 
     private MemberConnection connection(Member member) {
         return connections.computeIfAbsent(
-                member.address(), address -> new MemberConnection(member, connectionContext, historyListener));
+                member.address(),
+                address -> new MemberConnection(member, connectionContext, historyListener, () -> introduction));
     }
 
     /**

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class MemberConnection {
     private final LinkContext context;
     private final Member member;
     private final LinkHistory.@Nullable Listener historyListener;
+    private final Supplier<@Nullable Request> introduction;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final AtomicBoolean connecting = new AtomicBoolean();
@@ -61,7 +63,13 @@ final class MemberConnection {
     /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
     private volatile boolean readsNoEnvelope;
 
-    MemberConnection(Member member, LinkContext context, LinkHistory.@Nullable Listener historyListener) {
+    /** @param introduction supplies the request that describes a client; null for another caller */
+    MemberConnection(
+            Member member,
+            LinkContext context,
+            LinkHistory.@Nullable Listener historyListener,
+            Supplier<@Nullable Request> introduction) {
+        this.introduction = introduction;
         this.historyListener = historyListener;
         this.context = context;
         this.member = member;
@@ -117,6 +125,19 @@ final class MemberConnection {
         });
         send(call);
         return call;
+    }
+
+    /** Sends the current introduction, if the connection is open. Its response is ignored. */
+    void introduce() {
+        Link open = link;
+        Request request = introduction.get();
+        if (open != null && request != null) {
+            try {
+                var unused = open.send(Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), request));
+            } catch (IOException e) {
+                // the next connection sends it again
+            }
+        }
     }
 
     private void send(Call call) {
@@ -238,6 +259,7 @@ final class MemberConnection {
                         Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
             }
             link = made;
+            introduce();
             connecting.set(false);
             if (context.isClosed().getAsBoolean()) {
                 made.close();

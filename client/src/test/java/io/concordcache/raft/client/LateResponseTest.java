@@ -113,7 +113,7 @@ class LateResponseTest {
             return new Response.Shard(
                     new ShardState(ShardIdentity.NONE, List.of(), Epochs.LEVEL, 0, log, log, ShardState.Details.NONE),
                     log);
-        } else if (request instanceof Request.Caches) {
+        } else if (request instanceof Request.SomeCaches) {
             return new Response.CacheList(List.of(), log, log);
         } else if (request instanceof Request.Probe) {
             List<Member> all = List.of(member);

@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -108,6 +109,18 @@ public interface CacheStore extends AutoCloseable {
      * but may overlook a recent change. False if in doubt; blocks for half a second at most.
      */
     default boolean hasSameCaches(List<CacheInfo> listed) {
+        return false;
+    }
+
+    /** Returns the caches with these names that exist, in any order. Unlike that of {@link #caches()}, its cost need not depend on the others. */
+    default List<CacheInfo> caches(Set<String> names) {
+        return caches().stream()
+                .filter(cache -> names.contains(cache.definition().name()))
+                .toList();
+    }
+
+    /** Like {@link #hasSameCaches}, for a result of {@link #caches(Set)}: returns true if these caches exist and have the same definitions. */
+    default boolean hasSameDefinitions(List<CacheInfo> listed) {
         return false;
     }
 

@@ -21,11 +21,14 @@ public final class ConcordRelease {
 
     /** Returns the {@linkplain Source#releases versions} of the members, without waiting again for one that did not report its status. */
     public static Map<String, String> ofMembers(ClusterAdmin admin, ClusterStatus status) {
-        List<String> responding = status.members().stream()
+        return admin instanceof Source source ? source.releases(respondingIds(status)) : Map.of();
+    }
+
+    static List<String> respondingIds(ClusterStatus status) {
+        return status.members().stream()
                 .filter(member -> !isSilent(member))
                 .map(member -> member.member().id())
                 .toList();
-        return admin instanceof Source source ? source.releases(responding) : Map.of();
     }
 
     private static boolean isSilent(ClusterStatus.MemberStatus member) {

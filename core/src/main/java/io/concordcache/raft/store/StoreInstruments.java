@@ -1,9 +1,11 @@
 package io.concordcache.raft.store;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** The observers, traces and counters of one store, which its wrappers share. Thread-safe. Internal to Concord. */
 public final class StoreInstruments {
@@ -19,6 +21,7 @@ public final class StoreInstruments {
     private final RoleClears roleClears = new RoleClears(this);
     private final SqlChangeSources sqlChanges = new SqlChangeSources();
     private final OutboxLeases outboxLeases = new OutboxLeases();
+    private volatile Supplier<List<CertificateValidity>> certificates = List::of;
 
     /** Creates the instruments of the store that has this budget. */
     public StoreInstruments(Traces traces, MemoryBudget memory) {
@@ -66,6 +69,15 @@ public final class StoreInstruments {
 
     public OutboxLeases outboxLeases() {
         return outboxLeases;
+    }
+
+    /** Returns the lifetimes of the node's current certificates; empty without TLS. */
+    public List<CertificateValidity> certificates() {
+        return certificates.get();
+    }
+
+    public void setCertificates(Supplier<List<CertificateValidity>> source) {
+        certificates = source;
     }
 
     RoleClears roleClears() {

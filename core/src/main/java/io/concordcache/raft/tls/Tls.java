@@ -1,6 +1,7 @@
 package io.concordcache.raft.tls;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.net.Socket;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 
 /**
  * The TLS context of one node. It polls its files every second, and new connections use changed files once they are
- * valid. Invalid files are ignored with one warning. Thread-safe.
+ * valid. Invalid files are ignored with one warning. It also warns of certificates that expire soon. Thread-safe.
  *
  * <p>Only TLS 1.3 is enabled, because both sides always run Java 17 or newer.
  */
@@ -23,16 +24,23 @@ public final class Tls implements AutoCloseable {
 
     private static final Logger LOG = Log.of(Tls.class);
 
+    /** Shared, because a member and its admin port usually have the same files. */
+    private static final CertificateMonitor EXPIRY = new CertificateMonitor();
+
     private final TlsSettings settings;
     private final FileChangeDetector watch;
     private final ScheduledExecutorService timer;
-    private volatile SSLContext context;
+    private volatile TlsFiles.Loaded loaded;
 
     private Tls(TlsSettings settings) {
         this.settings = settings;
         watch = new FileChangeDetector(settings.files());
-        context = TlsFiles.load(settings);
-        timer = FileChangeDetector.startPolling("concord-tls", this::reloadIfChanged);
+        loaded = TlsFiles.load(settings);
+        warnOfExpiry();
+        timer = FileChangeDetector.startPolling("concord-tls", () -> {
+            reloadIfChanged();
+            warnOfExpiry();
+        });
     }
 
     /**
@@ -50,7 +58,7 @@ public final class Tls implements AutoCloseable {
             if (!watch.hasChanged()) {
                 return;
             }
-            context = TlsFiles.load(settings);
+            loaded = TlsFiles.load(settings);
             LOG.info("TLS: reloaded the files for new connections: {}", settings.files());
         } catch (StartException e) {
             LOG.warn("TLS: cannot load the changed files; keeping the previous ones: {}", e.getMessage());
@@ -59,9 +67,25 @@ public final class Tls implements AutoCloseable {
         }
     }
 
+    private void warnOfExpiry() {
+        for (String warning : EXPIRY.dueWarnings(loaded.certificates(), System.currentTimeMillis())) {
+            LOG.warn(
+                    "TLS: {}. Open connections outlive it, but new ones then fail, as at the next failover. Replace the files, which needs no restart: {}",
+                    warning,
+                    settings.files());
+        }
+    }
+
+    /** Returns the lifetimes of the current certificate and of its authority. */
+    public List<CertificateValidity> certificates() {
+        return loaded.certificates().stream()
+                .map(CertificateMonitor.Watched::validity)
+                .toList();
+    }
+
     /** Returns the current context; call it for each new connection. */
     public SSLContext context() {
-        return context;
+        return loaded.context();
     }
 
     public boolean demandsClientCertificate() {
@@ -74,7 +98,7 @@ public final class Tls implements AutoCloseable {
      * @throws IOException if either side rejects the other, as far as this side knows by then
      */
     public SSLSocket connect(Socket connected, String host, int port) throws IOException {
-        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(connected, host, port, true);
+        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(connected, host, port, true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setProtocols(PROTOCOLS.toArray(new String[0]));
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -85,7 +109,8 @@ public final class Tls implements AutoCloseable {
 
     /** Performs the server-side handshake. Blocks. The caller closes the accepted socket, also after a failure. */
     public SSLSocket accept(Socket accepted) throws IOException {
-        SSLSocket socket = (SSLSocket) context.getSocketFactory()
+        SSLSocket socket = (SSLSocket) context()
+                .getSocketFactory()
                 .createSocket(accepted, accepted.getInetAddress().getHostAddress(), accepted.getPort(), false);
         socket.setUseClientMode(false);
         SSLParameters parameters = socket.getSSLParameters();

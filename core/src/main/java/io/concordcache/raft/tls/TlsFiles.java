@@ -37,13 +37,18 @@ final class TlsFiles {
     private static final byte[] JKS = {(byte) 0xfe, (byte) 0xed, (byte) 0xfe, (byte) 0xed};
 
     private final TlsSettings settings;
+    private List<X509Certificate> ownChain = List.of();
+    private List<X509Certificate> authorities = List.of();
 
     private TlsFiles(TlsSettings settings) {
         this.settings = settings;
     }
 
+    /** @param certificates those whose expiry ends new connections */
+    record Loaded(SSLContext context, List<CertificateMonitor.Watched> certificates) {}
+
     /** @throws StartException naming the file, the problem and the remedy */
-    static SSLContext load(TlsSettings settings) {
+    static Loaded load(TlsSettings settings) {
         TlsFiles files = new TlsFiles(settings);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -53,7 +58,7 @@ final class TlsFiles {
             // Session resumption would skip the certificate check; connections are long-lived anyway.
             context.getServerSessionContext().setSessionTimeout(1);
             context.getClientSessionContext().setSessionTimeout(1);
-            return context;
+            return new Loaded(context, CertificateMonitor.select(files.ownChain, files.authorities));
         } catch (GeneralSecurityException | IOException e) {
             throw new StartException("TLS cannot be set up: " + e.getMessage(), e);
         }
@@ -109,8 +114,9 @@ final class TlsFiles {
         }
     }
 
-    private static KeyManager[] managers(Path file, List<X509Certificate> chain, PrivateKey key)
+    private KeyManager[] managers(Path file, List<X509Certificate> chain, PrivateKey key)
             throws GeneralSecurityException, IOException {
+        ownChain = chain;
         checkDates(file, chain.get(0));
         if (!keyMatchesCertificate(chain.get(0), key)) {
             throw bad(
@@ -171,8 +177,8 @@ final class TlsFiles {
         Path file = settings.trust();
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, IN_MEMORY);
-        List<X509Certificate> certificates = isStore(bytes(file)) ? trusted(file) : certificates(file);
-        for (X509Certificate each : certificates) {
+        authorities = isStore(bytes(file)) ? trusted(file) : certificates(file);
+        for (X509Certificate each : authorities) {
             trusted.setCertificateEntry("trusted" + trusted.size(), each);
         }
         return trusted;

@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.ReadLevel;
@@ -305,6 +306,73 @@ public sealed interface Request {
 
     /** Lists all caches with their sizes. Linearizable. */
     record Caches() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /**
+     * Lists only the caches with these names or ids, with their effective definitions and their sizes. Linearizable. Releases up to 0.6.0
+     * reject this.
+     */
+    record SomeCaches(List<String> names, List<Long> ids) implements Request {
+        public SomeCaches {
+            names = List.copyOf(names);
+            ids = List.copyOf(ids);
+        }
+
+        @Override
+        public String name() {
+            return new Caches().name();
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /** A {@link CachesProbe} of only the caches with these ids, in this order. Releases up to 0.6.0 reject this. */
+    record SomeCachesProbe(List<Long> ids, long digest) implements Request {
+        public SomeCachesProbe {
+            ids = List.copyOf(ids);
+        }
+
+        public static SomeCachesProbe of(List<CacheInfo> caches) {
+            return new SomeCachesProbe(
+                    caches.stream().map(CacheInfo::id).toList(),
+                    CachesProbe.of(caches).digest());
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /**
+     * Describes a client for the status, on each of its connections. Nothing else depends on it. Releases up to 0.6.0 reject this.
+     *
+     * @param client a random name that is the same on all its connections
+     */
+    record Introduction(String client, String release, List<CertificateValidity> certificates) implements Request {
+        public Introduction {
+            certificates = List.copyOf(certificates);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /** Requests the {@link Response.Diagnostics} of a member, and of its peers with these ids. Releases up to 0.6.0 reject this. */
+    record Diagnostics(List<String> ids) implements Request {
+        public Diagnostics {
+            ids = List.copyOf(ids);
+        }
+
         @Override
         public void needs(Needs needs) {
             needs.anyRole();

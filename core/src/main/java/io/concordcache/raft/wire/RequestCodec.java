@@ -94,7 +94,11 @@ public final class RequestCodec {
         RELEASES,
         READINESS,
         ABSENCE_CAUSE,
-        PREFER_LEADER
+        PREFER_LEADER,
+        SOME_CACHES,
+        SOME_CACHES_PROBE,
+        INTRODUCTION,
+        DIAGNOSTICS
     }
 
     private RequestCodec() {}
@@ -203,6 +207,20 @@ public final class RequestCodec {
             EnumCodec.write(out, RequestTag.USAGE);
         } else if (request instanceof Request.PreferLeader) {
             EnumCodec.write(out, RequestTag.PREFER_LEADER);
+        } else if (request instanceof Request.SomeCaches some) {
+            EnumCodec.write(out, RequestTag.SOME_CACHES);
+            writeList(out, some.names(), ByteWriter::writeString);
+            writeList(out, some.ids(), ByteWriter::writeLong);
+        } else if (request instanceof Request.SomeCachesProbe probe) {
+            EnumCodec.write(out, RequestTag.SOME_CACHES_PROBE);
+            writeList(out, probe.ids(), ByteWriter::writeLong);
+            out.writeLong(probe.digest());
+        } else if (request instanceof Request.Introduction introduction) {
+            EnumCodec.write(out, RequestTag.INTRODUCTION);
+            DiagnosticsCodec.writeIntroduction(out, introduction);
+        } else if (request instanceof Request.Diagnostics diagnostics) {
+            EnumCodec.write(out, RequestTag.DIAGNOSTICS);
+            writeList(out, diagnostics.ids(), ByteWriter::writeString);
         } else if (request instanceof Request.AbsenceCause absence) {
             EnumCodec.write(out, RequestTag.ABSENCE_CAUSE);
             out.writeLong(absence.cacheId());
@@ -399,6 +417,11 @@ public final class RequestCodec {
             case USAGE -> new Request.Usage();
             case ABSENCE_CAUSE -> new Request.AbsenceCause(in.readLong(), in.readBytes());
             case PREFER_LEADER -> new Request.PreferLeader();
+            case SOME_CACHES ->
+                new Request.SomeCaches(readList(in, ByteReader::readString), readList(in, ByteReader::readLong));
+            case SOME_CACHES_PROBE -> new Request.SomeCachesProbe(readList(in, ByteReader::readLong), in.readLong());
+            case INTRODUCTION -> DiagnosticsCodec.readIntroduction(in);
+            case DIAGNOSTICS -> new Request.Diagnostics(readList(in, ByteReader::readString));
             case READINESS -> new Request.Readiness(in.readLong());
             case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
             case ACTIVITY -> new Request.Activity();

@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.RegionUse;
@@ -373,6 +374,13 @@ public sealed interface Response {
     record Releases(Map<String, String> versions) implements Response {
         public Releases {
             versions = Map.copyOf(versions);
+        }
+    }
+
+    /** What the members know about their clients, elections and certificates, by member id. */
+    record Diagnostics(Map<String, MemberDiagnostics> members) implements Response {
+        public Diagnostics {
+            members = Map.copyOf(members);
         }
     }
 

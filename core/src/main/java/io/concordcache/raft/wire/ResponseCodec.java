@@ -87,7 +87,8 @@ public final class ResponseCodec {
         USAGE,
         RELEASES,
         READINESS,
-        ABSENCE_CAUSE
+        ABSENCE_CAUSE,
+        DIAGNOSTICS
     }
 
     private ResponseCodec() {}
@@ -262,6 +263,9 @@ public final class ResponseCodec {
         } else if (response instanceof Response.AbsenceCause absence) {
             EnumCodec.write(out, ResponseTag.ABSENCE_CAUSE);
             FieldCodec.writeOptional(out, absence.cause(), EnumCodec::write);
+        } else if (response instanceof Response.Diagnostics diagnostics) {
+            EnumCodec.write(out, ResponseTag.DIAGNOSTICS);
+            DiagnosticsCodec.write(out, diagnostics);
         } else if (response instanceof Response.Readiness readiness) {
             EnumCodec.write(out, ResponseTag.READINESS);
             out.writeByte(readiness.isReady() ? 1 : 0);
@@ -410,6 +414,7 @@ public final class ResponseCodec {
                 new Response.AbsenceCause(
                         FieldCodec.readOptional(in, from -> EnumCodec.read(from, Change.Kind.values(), "change")));
             case READINESS -> new Response.Readiness(in.readByte() != 0);
+            case DIAGNOSTICS -> DiagnosticsCodec.read(in);
             case RELEASES -> readReleases(in);
             case ACTIVITY -> ActivityCodec.read(in);
             case MEMORY ->

@@ -182,6 +182,10 @@ class NeedsTest {
         all.put(new Request.AbsenceCause(7, Bytes.EMPTY), List.of("READ 7"));
         all.put(new Request.Readiness(7), List.of("member"));
         all.put(new Request.PreferLeader(), List.of("any"));
+        all.put(new Request.SomeCaches(List.of("orders"), List.of(7L)), List.of("any"));
+        all.put(new Request.SomeCachesProbe(List.of(7L), 1), List.of("any"));
+        all.put(new Request.Introduction("c", "0.7.0", List.of()), List.of("any"));
+        all.put(new Request.Diagnostics(List.of("m")), List.of("any"));
         all.put(new Request.Usage(), List.of("member"));
         all.put(
                 new Request.UsageReport(Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),

@@ -22,9 +22,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A CA for tests. It encodes certificates as DER by hand, because the JDK has no API to issue them. */
 public final class TestCa {
+    private static final Duration VALID = Duration.ofDays(30);
     private static final byte[] ECDSA_WITH_SHA256 = sequence(der(0x06, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
     private static long serial = System.nanoTime();
 
@@ -33,8 +36,22 @@ public final class TestCa {
     private final byte[] certificate;
 
     public TestCa(String name) {
+        this(name, VALID);
+    }
+
+    /** Creates an authority that is 30 days old, and valid for this much longer. */
+    public TestCa(String name, Duration valid) {
         this.name = name;
-        certificate = certificate(name, keys, keys.getPublic().getEncoded(), Duration.ofDays(1), true);
+        certificate = certificate(name, keys, keys.getPublic().getEncoded(), valid, true);
+    }
+
+    /** Makes the trust file that {@link #write} has written hold these authorities. */
+    public static void trust(Path directory, TestCa... authorities) throws IOException {
+        replace(
+                directory.resolve("trust.pem"),
+                Stream.of(authorities)
+                        .map(each -> pem("CERTIFICATE", each.certificate))
+                        .collect(Collectors.joining()));
     }
 
     /** A certificate with its key. */
@@ -43,14 +60,13 @@ public final class TestCa {
 
     /** Issues a certificate for these addresses or host names. */
     public Issued issue(String subject, String... hosts) {
-        return issue(subject, Duration.ofDays(1), hosts);
+        return issue(subject, VALID, hosts);
     }
 
     /** Issues a certificate for a key of any algorithm. */
     public Issued issue(String subject, KeyPair own, String... hosts) {
         return new Issued(
-                certificate(subject, keys, own.getPublic().getEncoded(), Duration.ofDays(1), false, hosts),
-                own.getPrivate());
+                certificate(subject, keys, own.getPublic().getEncoded(), VALID, false, hosts), own.getPrivate());
     }
 
     /** Issues a certificate that expired this long ago. */
@@ -58,7 +74,8 @@ public final class TestCa {
         return issue(subject, since.negated(), hosts);
     }
 
-    private Issued issue(String subject, Duration valid, String... hosts) {
+    /** Issues a certificate that is 30 days old, and valid for this much longer. */
+    public Issued issue(String subject, Duration valid, String... hosts) {
         KeyPair own = keys();
         return new Issued(
                 certificate(subject, keys, own.getPublic().getEncoded(), valid, false, hosts), own.getPrivate());
@@ -67,11 +84,16 @@ public final class TestCa {
     /** Writes PEM files into a directory, replacing existing ones, and returns settings that name them. */
     public TlsSettings write(Path directory, Issued issued) throws IOException {
         Files.createDirectories(directory);
-        replace(directory.resolve("certificate.pem"), pem("CERTIFICATE", issued.certificate));
-        replace(directory.resolve("key.pem"), pem("PRIVATE KEY", issued.key.getEncoded()));
-        replace(directory.resolve("trust.pem"), pem("CERTIFICATE", certificate));
+        renew(directory, issued);
+        trust(directory, this);
         return pemSettings(
                 directory.resolve("certificate.pem"), directory.resolve("key.pem"), directory.resolve("trust.pem"));
+    }
+
+    /** Replaces the certificate and the key, but not the trust file. */
+    public static void renew(Path directory, Issued issued) throws IOException {
+        replace(directory.resolve("certificate.pem"), pem("CERTIFICATE", issued.certificate));
+        replace(directory.resolve("key.pem"), pem("PRIVATE KEY", issued.key.getEncoded()));
     }
 
     /** Writes a PKCS #12 file with certificate and key. */

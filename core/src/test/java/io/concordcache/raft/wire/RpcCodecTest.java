@@ -15,11 +15,13 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.ReadCounts;
@@ -96,6 +98,11 @@ class RpcCodecTest {
                 new Request.Usage(),
                 new Request.Readiness(7),
                 new Request.PreferLeader(),
+                new Request.SomeCaches(List.of("a"), List.of(7L)),
+                new Request.SomeCachesProbe(List.of(7L), 1),
+                new Request.Introduction(
+                        "c", "0.7.0", List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 1, 2))),
+                new Request.Diagnostics(List.of("m")),
                 new Request.AbsenceCause(7, Bytes.wrap(new byte[] {1})),
                 new Request.Releases(List.of("m")),
                 new Request.UsageReport(
@@ -154,6 +161,13 @@ class RpcCodecTest {
                 new Response.AbsenceCause(Change.Kind.EVICTED),
                 new Response.AbsenceCause(null),
                 new Response.Releases(Map.of("m", "0.6.0")),
+                new Response.Diagnostics(Map.of(
+                        "m",
+                        new MemberDiagnostics(
+                                List.of(new MemberDiagnostics.Connection("c", null, "0.7.0", 3, List.of())),
+                                4,
+                                5,
+                                List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 1, 2))))),
                 new Response.Usage(new MemberUsage(
                         Map.of("r", new ReadCounts(1, 2)),
                         List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3)))),

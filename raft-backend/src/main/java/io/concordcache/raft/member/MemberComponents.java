@@ -50,6 +50,7 @@ import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.member.rpc.AppendHandler;
 import io.concordcache.raft.member.rpc.CachesProbeHandler;
 import io.concordcache.raft.member.rpc.ChangeStreams;
+import io.concordcache.raft.member.rpc.DiagnosticsHandler;
 import io.concordcache.raft.member.rpc.LeaderPreferenceHandler;
 import io.concordcache.raft.member.rpc.MemberService;
 import io.concordcache.raft.member.rpc.PeerHandler;
@@ -199,6 +200,9 @@ final class MemberComponents {
         Path accessFile = settings.security().accessFile();
         access = accessFile == null || cluster == null ? null : AccessFileWatcher.open(accessFile);
         tls = secured == null || cluster == null ? null : Tls.open(secured);
+        if (tls != null) {
+            registrations.instruments().setCertificates(tls::certificates);
+        }
         scheduler = StoreThreads.timer("concord-timer", traces);
         snapshotWriter = Executors.newSingleThreadExecutor(StoreThreads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
@@ -345,6 +349,7 @@ final class MemberComponents {
                         new LeaderPreferenceHandler(replica, leases.clients()),
                         (request, caller) -> watches.handle(request),
                         new RelayHandler(replica, settings.security().limits()),
+                        new DiagnosticsHandler(admin, authorizer),
                         new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));

@@ -57,6 +57,8 @@ final class MemberLifecycle implements ExitHook.Task {
     /** How often to check whether Ratis has stopped the server and whether it can be restarted. */
     private static final long SUPERVISE_MILLIS = 500;
 
+    private static final long VOTER_CHECK_MILLIS = 2000;
+
     /** Container platforms allow a process 10 to 30 seconds to shut down. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -135,6 +137,7 @@ final class MemberLifecycle implements ExitHook.Task {
         repeat(components::pollBudgets, PeerDataLimits.POLL_MILLIS);
         if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
+            repeat(components.statusReporter::checkVoters, VOTER_CHECK_MILLIS);
             components.watches.start();
             if (ExitHook.add(this) && components.closed.get()) {
                 ExitHook.remove(this);

@@ -45,6 +45,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -275,6 +276,11 @@ public final class MemberStore implements InstrumentedStore {
     @Override
     public List<CacheInfo> caches() {
         return components().reads.caches();
+    }
+
+    @Override
+    public List<CacheInfo> caches(Set<String> names) {
+        return components().reads.caches(names);
     }
 
     @Override

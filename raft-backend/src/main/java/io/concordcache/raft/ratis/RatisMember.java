@@ -6,6 +6,7 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.ratis.statemachine.EntryMessage;
@@ -94,9 +95,9 @@ public final class RatisMember implements AutoCloseable {
                 new GroupMembership(server, groupId, stateMachine, () -> division, clientId, callId::incrementAndGet);
     }
 
-    /** Returns the number of clients with a connection to this member; a single node has none. */
-    public long connectedClients() {
-        return links instanceof MemberPort port ? port.links().connectedClients() : 0;
+    /** Returns the clients with a connection to this member; a single node has none. */
+    public List<Caller> clients() {
+        return links instanceof MemberPort port ? port.links().clients() : List.of();
     }
 
     /** Opens the link on which this member would replicate to another as the leader, and yields whether it is open. Does not block. */

@@ -105,7 +105,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** Returns the bytes forwarded so far, in both directions. */
-    long forwardedBytes() {
+    public long forwardedBytes() {
         return forwarded.get();
     }
 

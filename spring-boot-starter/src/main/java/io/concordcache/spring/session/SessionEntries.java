@@ -101,15 +101,12 @@ final class SessionEntries implements AutoCloseable {
 
     private @Nullable Opened lookUp() {
         Opened before = handle.current();
-        List<CacheInfo> caches = store().caches();
-        long id = caches.stream()
-                .filter(info -> info.definition().name().equals(settings.cache()))
-                .mapToLong(CacheInfo::id)
-                .findFirst()
-                .orElse(0);
+        CacheInfo cache = store().cache(settings.cache());
+        long id = cache == null ? 0 : cache.id();
         if (id == (before == null ? 0 : before.cacheId)) {
             return before;
         }
+        List<CacheInfo> caches = store().caches();
         return handle.tryReopen(store().operationTimeout(), now -> {
             if (now != null && !now.equals(before)) {
                 return now; // another thread may have seen a later state

@@ -432,13 +432,26 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
 
     @Override
     public List<CacheInfo> caches() {
-        List<CacheInfo> all = home.caches();
+        return withForgotten(home.caches(), name -> true);
+    }
+
+    @Override
+    public boolean hasSameDefinitions(List<CacheInfo> listed) {
+        return home.hasSameDefinitions(listed);
+    }
+
+    @Override
+    public List<CacheInfo> caches(Set<String> names) {
+        return withForgotten(home.caches(names), names::contains);
+    }
+
+    private List<CacheInfo> withForgotten(List<CacheInfo> all, Predicate<String> asked) {
         all.forEach(this::discover);
         if (partitioned.isEmpty()) {
             return all;
         }
         Set<String> listed = all.stream().map(info -> info.definition().name()).collect(Collectors.toSet());
-        return Stream.concat(all.stream(), forgotten(name -> !listed.contains(name)).stream())
+        return Stream.concat(all.stream(), forgotten(name -> asked.test(name) && !listed.contains(name)).stream())
                 .toList();
     }
 

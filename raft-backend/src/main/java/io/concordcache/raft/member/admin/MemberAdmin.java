@@ -20,6 +20,7 @@ import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -44,11 +45,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Administers the cluster from this member, for local and remote callers. Thread-safe. */
-public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source {
+public final class MemberAdmin
+        implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source, MemberDiagnostics.Source {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
@@ -156,25 +159,44 @@ public final class MemberAdmin implements ClusterAdmin, ConcordRelease.Source, M
 
     @Override
     public Map<String, String> releases(List<String> ids) {
+        return collect(
+                ids,
+                ConcordRelease.VERSION,
+                new Request.Releases(List.of()),
+                response -> response instanceof Response.Releases known ? known.versions() : Map.of());
+    }
+
+    @Override
+    public Map<String, MemberDiagnostics> diagnostics(List<String> ids) {
+        return collect(
+                ids,
+                reporter.diagnostics(),
+                new Request.Diagnostics(List.of()),
+                response -> response instanceof Response.Diagnostics known ? known.members() : Map.of());
+    }
+
+    /**
+     * Returns this member's value and those of its peers with these ids, by id.
+     *
+     * @param request names no ids, so that a peer asks no other
+     */
+    private <T> Map<String, T> collect(
+            List<String> ids, T own, Request request, Function<Response, Map<String, T>> content) {
         String self = cluster.self().id();
-        List<Member> all = monitor.probeResponse(null).all();
-        List<CompletableFuture<Map<String, String>>> asked = (all.isEmpty() ? cluster.members() : all)
+        List<Member> all =
+                ids.isEmpty() ? List.of() : monitor.probeResponse(null).all();
+        List<CompletableFuture<Map<String, T>>> asked = (all.isEmpty() ? cluster.members() : all)
                 .stream()
                         .filter(member ->
                                 ids.contains(member.id()) && !member.id().equals(self))
-                        .map(this::releaseOf)
+                        .map(member -> channels.call(member, request, QUERY_TIMEOUT)
+                                .thenApply(content)
+                                .exceptionally(failure -> Map.of())
+                                .completeOnTimeout(Map.of(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                         .toList();
-        Map<String, String> versions = new HashMap<>(Map.of(self, ConcordRelease.VERSION));
-        asked.forEach(answer -> versions.putAll(answer.join()));
-        return versions;
-    }
-
-    /** Names no ids, so that the member asks no other. */
-    private CompletableFuture<Map<String, String>> releaseOf(Member member) {
-        return channels.call(member, new Request.Releases(List.of()), QUERY_TIMEOUT)
-                .<Map<String, String>>handle((response, failure) ->
-                        response instanceof Response.Releases known ? known.versions() : Map.of())
-                .completeOnTimeout(Map.of(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Map<String, T> values = new HashMap<>(Map.of(self, own));
+        asked.forEach(answer -> values.putAll(answer.join()));
+        return values;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.read.ReadBarrier;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
@@ -10,11 +11,13 @@ import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.membership.MembershipDecider;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
@@ -22,6 +25,7 @@ import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +43,7 @@ public final class MemberStatusReporter {
     private final MemberMeters meters;
     private final ClientLeaseManager clients;
     private final StoreRegistrations registrations;
+    private final TwoVoterDetector twoVoters = new TwoVoterDetector();
 
     /** Why this member is not part of a working cluster, and what to do; null if no problem is known. */
     private volatile @Nullable String advice;
@@ -125,11 +130,7 @@ public final class MemberStatusReporter {
                     self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leasedClients());
         }
         RatisStateMachine machine = replica.stateMachine();
-        List<CacheInfo> caches = machine.state().storedCaches();
-        long entries = 0;
-        for (CacheInfo cache : caches) {
-            entries += machine.state().size(cache.id());
-        }
+        CacheState state = machine.state(); // each client's periodic probe comes here, so avoid a scan of the caches
         return new ClusterStatus.MemberStatus(
                 self,
                 role(now),
@@ -137,8 +138,8 @@ public final class MemberStatusReporter {
                 now.position().lastIndex(),
                 machine.applied().get(),
                 machine.snapshotIndex(),
-                caches.size(),
-                entries,
+                state.shards().hasPartitions() ? state.storedCaches().size() : state.count(),
+                state.footprint().entries(),
                 problem(),
                 leasedClients());
     }
@@ -150,6 +151,32 @@ public final class MemberStatusReporter {
                 clientActivity(),
                 machine.followers().slowFollowers(),
                 MemberMeters.regions(meters.caches(machine.state())));
+    }
+
+    /** Returns what this member knows about its clients, the elections and its certificates. */
+    MemberDiagnostics diagnostics() {
+        RatisMember member = replica.memberOrNull();
+        long now = System.nanoTime();
+        List<Caller> callers = member == null ? List.of() : member.clients();
+        return new MemberDiagnostics(
+                callers.stream()
+                        .map(caller -> caller.describe(now))
+                        .sorted(Comparator.comparingLong(MemberDiagnostics.Connection::writeDelayMillis)
+                                .reversed())
+                        .limit(MemberDiagnostics.MAX_CLIENTS)
+                        .toList(),
+                meters.recentElections(),
+                twoVoters.millis(now),
+                registrations.instruments().certificates());
+    }
+
+    /** Warns once if the cluster has kept exactly two voters. Call it periodically. */
+    public void checkVoters() {
+        RatisMember member = replica.memberOrNull();
+        if (member != null && twoVoters.observe(member.membership().voters().size(), System.nanoTime())) {
+            Log.of(MemberStatusReporter.class)
+                    .warn("Cluster '{}': {}", settings.clusterName(), MemberDiagnostics.TWO_VOTER_WARNING);
+        }
     }
 
     /** Returns the reads of this process and of this member's clients. */
@@ -168,7 +195,7 @@ public final class MemberStatusReporter {
         RatisMember now = replica.memberOrNull();
         ClientLeaseManager.Usage usage = clients.usage();
         return new ClientActivity(
-                now == null ? 0 : now.connectedClients(), usage.localHits(), usage.remoteReads(), usage.lapsedLeases());
+                now == null ? 0 : now.clients().size(), usage.localHits(), usage.remoteReads(), usage.lapsedLeases());
     }
 
     private StoreMetrics.LeasedClients leasedClients() {

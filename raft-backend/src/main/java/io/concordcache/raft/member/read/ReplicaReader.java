@@ -17,6 +17,8 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -226,6 +228,15 @@ public final class ReplicaReader {
     public List<CacheInfo> caches() {
         consistency.awaitReady(ReadLevel.LINEARIZABLE);
         return replica.state().caches();
+    }
+
+    /** As {@link io.concordcache.raft.store.CacheStore#caches(Set)}. */
+    public List<CacheInfo> caches(Set<String> names) {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        return names.stream()
+                .map(replica.state()::cache)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** As {@link io.concordcache.raft.store.CacheStore#shardState}. */

@@ -21,7 +21,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,6 +84,7 @@ public final class MemberMeters {
     private final CacheUses uses;
     private final ReportedRoles clientRoles = new ReportedRoles();
     private final AtomicLong elections = new AtomicLong();
+    private final Queue<Long> leaderChanges = new ConcurrentLinkedQueue<>();
     private volatile long leaderSince = System.nanoTime();
     /** When this replica was first seen to be behind; 0 while it is up to date. */
     private long behindSince;
@@ -182,8 +185,18 @@ public final class MemberMeters {
     }
 
     public void leaderChanged() {
-        elections.incrementAndGet();
         leaderSince = System.nanoTime();
+        if (elections.incrementAndGet() > 1) { // the first leader that a member learns of is no change
+            leaderChanges.add(leaderSince);
+            var unused = recentElections();
+        }
+    }
+
+    /** Returns the changes of the leader in the last hour. */
+    public long recentElections() {
+        long now = System.nanoTime();
+        leaderChanges.removeIf(at -> now - at > TimeUnit.HOURS.toNanos(1));
+        return leaderChanges.size();
     }
 
     public long elections() {

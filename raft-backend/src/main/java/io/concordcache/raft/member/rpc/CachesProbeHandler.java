@@ -1,13 +1,15 @@
 package io.concordcache.raft.member.rpc;
 
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a {@link Request.CachesProbe} from this member's replica, without a quorum. */
+/** Answers a {@link Request.CachesProbe} or a {@link Request.SomeCachesProbe} from this member's replica, without a quorum. */
 public final class CachesProbeHandler implements MemberService.RequestHandler {
     private final Replica replica;
     private final BooleanSupplier knowsLeader;
@@ -24,13 +26,23 @@ public final class CachesProbeHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response tryHandleInline(Request request) {
-        if (!(request instanceof Request.CachesProbe)) {
+        if (!(request instanceof Request.CachesProbe || request instanceof Request.SomeCachesProbe)) {
             return null;
         }
         replica.checkReadable();
-        return knowsLeader.getAsBoolean()
-                        && request.equals(Request.CachesProbe.of(replica.state().caches()))
+        return knowsLeader.getAsBoolean() && request.equals(expected(request))
                 ? new Response.Done()
                 : new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", "the caches may have changed");
+    }
+
+    /** Returns the probe that a client with current knowledge would send. */
+    private Request expected(Request probe) {
+        CacheState state = replica.state();
+        return probe instanceof Request.SomeCachesProbe some
+                ? Request.SomeCachesProbe.of(some.ids().stream()
+                        .map(state::cache)
+                        .filter(Objects::nonNull)
+                        .toList())
+                : Request.CachesProbe.of(state.caches());
     }
 }

@@ -1,8 +1,10 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.read.ReadConsistency;
@@ -18,6 +20,9 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves client reads from this member's replica. */
@@ -70,7 +75,9 @@ public final class ReadHandler implements MemberService.RequestHandler {
             long acknowledged = reads.acknowledgedIndex();
             return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
         } else if (request instanceof Request.Caches) {
-            return caches();
+            return sized(CacheState::definitions); // clients of earlier releases resolve the amendments themselves
+        } else if (request instanceof Request.SomeCaches some) {
+            return sized(state -> select(state, some));
         } else if (request instanceof Request.Shard asked) {
             ShardState state = reads.shardState();
             return new Response.Shard(
@@ -191,10 +198,21 @@ public final class ReadHandler implements MemberService.RequestHandler {
         return one;
     }
 
-    private Response caches() {
+    private static List<CacheInfo> select(CacheState state, Request.SomeCaches some) {
+        return Stream.concat(
+                        some.names().stream().distinct().map(state::cache),
+                        some.ids().stream()
+                                .distinct()
+                                .filter(id -> !Partition.isPartitionId(id))
+                                .map(state::cache))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private Response sized(Function<CacheState, List<CacheInfo>> selection) {
         List<Response.SizedCache> all = new ArrayList<>();
         var unused = reads.acknowledgedIndex();
-        for (CacheInfo info : replica.state().definitions()) { // clients of the previous release understand only these
+        for (CacheInfo info : selection.apply(replica.state())) {
             all.add(new Response.SizedCache(info, reads.size(info.id())));
         }
         return new Response.CacheList(all, replica.stateMachine().applied().get(), consistency.nowMillis());

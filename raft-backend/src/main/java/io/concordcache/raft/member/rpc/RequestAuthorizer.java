@@ -5,6 +5,7 @@ import io.concordcache.raft.access.AuditLog;
 import io.concordcache.raft.access.Grants;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
@@ -94,6 +95,19 @@ public final class RequestAuthorizer {
             require(caller, new Request.AddMember(as));
             return true;
         } catch (StoreException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether the caller is a member, or has the access role {@code admin} for the whole cluster. */
+    boolean isAdmin(Caller caller) {
+        if (access == null || caller.isMember(members)) {
+            return true;
+        }
+        try {
+            access.grants().require(caller.identity(), Needs::cluster);
+            return true;
+        } catch (RequestRejectedException e) {
             return false;
         }
     }

@@ -238,6 +238,7 @@ public final class ClientLeaseManager implements LogObserver {
         } else {
             granting.acknowledge(lease, number, served);
         }
+        caller.client().invalidationAcknowledged(System.nanoTime());
         clients.values().stream()
                 .filter(client -> client.caller.equals(caller))
                 .forEach(client -> client.unacknowledged.set(0));
@@ -251,6 +252,7 @@ public final class ClientLeaseManager implements LogObserver {
                 continue; // its lease will expire
             }
             Response message = response(drop);
+            client.caller.client().invalidationSent(System.nanoTime(), longest.toNanos());
             if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
                 client.caller.push(message);
             } else {

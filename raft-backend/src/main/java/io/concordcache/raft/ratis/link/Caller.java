@@ -4,6 +4,7 @@ import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -18,6 +19,7 @@ public final class Caller {
 
     private final String address;
     private final ClientDetector detector = new ClientDetector();
+    private final ClientRecord client = new ClientRecord();
     private final HistoryPusher history = new HistoryPusher();
     private volatile CallerIdentity who;
     /** Whether it was recognized as a member; it remains one while it is connected. */
@@ -77,6 +79,15 @@ public final class Caller {
     /** As {@link Link#relayTo}. */
     public void relayTo(Member target, Runnable onClose) throws IOException {
         Objects.requireNonNull(link).relayTo(target, onClose);
+    }
+
+    public ClientRecord client() {
+        return client;
+    }
+
+    /** Describes this caller as a client, for the status. */
+    public MemberDiagnostics.Connection describe(long nowNanos) {
+        return client.describe(address.substring(address.indexOf('/') + 1), nowNanos);
     }
 
     HistoryPusher history() {

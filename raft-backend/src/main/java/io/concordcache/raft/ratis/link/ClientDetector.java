@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.wire.Request;
 
 /**
- * Tells a client's connection from that of a member or of the status command by its requests, since callers do not
+ * Tells a client's connection from that of a member or of the status command by its requests, since older clients do not
  * introduce themselves. Only for statistics. One thread records; any may read.
  */
 final class ClientDetector {
@@ -24,6 +24,8 @@ final class ClientDetector {
         } else if (!actsAsClient
                 && !(request instanceof Request.Status
                         || request instanceof Request.Releases
+                        || request instanceof Request.Diagnostics
+                        || request instanceof Request.Introduction
                         || request instanceof Request.Relay
                         || request instanceof Request.WatchHistory
                         || request instanceof Request.Shard)) {

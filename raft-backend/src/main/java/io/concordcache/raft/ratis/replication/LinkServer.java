@@ -29,6 +29,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,8 +124,8 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         return timer;
     }
 
-    public long connectedClients() {
-        return links.values().stream().filter(Caller::isClient).count();
+    public List<Caller> clients() {
+        return links.values().stream().filter(Caller::isClient).toList();
     }
 
     public FollowerConnector followers() {

@@ -1,0 +1,153 @@
+package io.concordcache.raft.store;
+
+import io.concordcache.raft.store.MemberDiagnostics.Connection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the members' diagnostics for the status command and the console. Internal to Concord.
+ *
+ * @param members by member name; lacks those that did not respond or run release 0.6.0 or older
+ */
+public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, long nowMillis) {
+    /** A rolling restart of five members causes fewer changes of the leader than this. */
+    private static final int MANY_ELECTIONS = 10;
+
+    private static final long SLOW_ACKNOWLEDGEMENT_MILLIS = 100;
+
+    /**
+     * A client with all its connections. One of release 0.6.0 or older appears once for each connection.
+     *
+     * @param address that of one connection; null unless the caller has the access role {@code admin}
+     * @param release null if unknown
+     * @param members the names of those that it is connected to
+     */
+    public record Client(
+            @Nullable String address,
+            @Nullable String release,
+            List<String> members,
+            long writeDelayMillis,
+            List<CertificateValidity> certificates) {
+        /** Returns whether writes have waited for it noticeably in the last minute. */
+        public boolean delaysWrites() {
+            return writeDelayMillis >= SLOW_ACKNOWLEDGEMENT_MILLIS;
+        }
+
+        private Client plus(Client other) {
+            return new Client(
+                    address,
+                    release,
+                    Stream.concat(members.stream(), other.members.stream())
+                            .distinct()
+                            .toList(),
+                    Math.max(writeDelayMillis, other.writeDelayMillis),
+                    certificates);
+        }
+    }
+
+    public ClusterDiagnostics {
+        members = new TreeMap<>(members);
+    }
+
+    /** Asks the members that have reported their status. Blocks. */
+    public static ClusterDiagnostics of(ClusterAdmin admin, ClusterStatus status) {
+        Map<String, MemberDiagnostics> byName = new TreeMap<>();
+        if (admin instanceof MemberDiagnostics.Source source) {
+            source.diagnostics(ConcordRelease.respondingIds(status))
+                    .forEach((id, member) -> byName.put(Member.nameOf(id), member));
+        }
+        return new ClusterDiagnostics(byName, System.currentTimeMillis());
+    }
+
+    /** Returns a copy for a caller without the access role {@code admin}. */
+    public ClusterDiagnostics withoutAddresses() {
+        Map<String, MemberDiagnostics> hidden = new TreeMap<>();
+        members.forEach((name, member) -> hidden.put(name, member.withoutAddresses()));
+        return new ClusterDiagnostics(hidden, nowMillis);
+    }
+
+    /** Returns the clients, beginning with those that delay writes. */
+    public List<Client> clients() {
+        Map<Object, Client> clients = new LinkedHashMap<>();
+        members.forEach((name, member) -> {
+            for (Connection each : member.clients()) {
+                clients.merge(
+                        Objects.requireNonNullElseGet(each.client(), Object::new),
+                        new Client(
+                                each.address(),
+                                each.release(),
+                                List.of(name),
+                                each.writeDelayMillis(),
+                                each.certificates()),
+                        Client::plus);
+            }
+        });
+        return clients.values().stream()
+                .sorted(Comparator.comparing((Client client) -> !client.delaysWrites())
+                        .thenComparing(client -> String.valueOf(client.address)))
+                .toList();
+    }
+
+    /** Returns the most changes of the leader that a member has seen in the last hour; null if none has reported them. */
+    public @Nullable Long recentElections() {
+        return members.values().stream()
+                .map(MemberDiagnostics::recentElections)
+                .max(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
+    /** Returns when the first of a member's certificates expires, in ISO 8601; null without TLS, or if it is unknown. */
+    public @Nullable String firstExpiry(String member) {
+        MemberDiagnostics known = members.get(member);
+        return known == null ? null : firstExpiry(known.certificates());
+    }
+
+    /** Returns when the first of these certificates expires, in ISO 8601; null if there are none. */
+    public static @Nullable String firstExpiry(List<CertificateValidity> certificates) {
+        return certificates.stream()
+                .min(Comparator.comparingLong(CertificateValidity::untilMillis))
+                .map(first -> first.until().toString())
+                .orElse(null);
+    }
+
+    /** Returns what needs an operator although the cluster serves, each with its remedy. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        Map<CertificateValidity, List<String>> expiring = new LinkedHashMap<>();
+        members.forEach((name, member) -> addExpiring(member.certificates(), "member " + name, expiring));
+        for (Client client : clients()) {
+            addExpiring(
+                    client.certificates, client.address == null ? "a client" : "client " + client.address, expiring);
+        }
+        expiring.forEach((certificate, nodes) ->
+                warnings.add("the TLS " + certificate.kind().label() + " of " + nodes.get(0)
+                        + (nodes.size() > 1 ? " and " + (nodes.size() - 1) + " more" : "") + " "
+                        + certificate.describe(nowMillis)
+                        + ", after which new connections fail; replace the files"));
+        Long elections = recentElections();
+        if (elections != null && elections >= MANY_ELECTIONS) {
+            warnings.add("the leader has changed " + elections
+                    + " times in the last hour; check for GC pauses, CPU starvation, a slow disk or packet loss");
+        }
+        if (members.values().stream()
+                .anyMatch(member -> member.twoVoterMillis() >= MemberDiagnostics.TWO_VOTER_GRACE.toMillis())) {
+            warnings.add(MemberDiagnostics.TWO_VOTER_WARNING);
+        }
+        return warnings;
+    }
+
+    private void addExpiring(
+            List<CertificateValidity> certificates, String node, Map<CertificateValidity, List<String>> expiring) {
+        certificates.stream()
+                .filter(certificate -> certificate.isExpiring(nowMillis))
+                .forEach(certificate -> expiring.computeIfAbsent(certificate, unused -> new ArrayList<>())
+                        .add(node));
+    }
+}
