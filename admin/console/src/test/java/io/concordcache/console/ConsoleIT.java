@@ -109,6 +109,10 @@ class ConsoleIT extends ConsoleFixture {
                         .toList()
                         .equals(List.of("1", "1", "1", "0"));
             });
+            within(page.locator("#each-client-rows"))
+                    .containsText(Pattern.compile("127\\.0\\.0\\.1:\\d+" + ConcordRelease.VERSION + ".*no"));
+            within(cell(row("cache-rows", "held"), "TTL")).hasText("none");
+            within(page.locator("#elections")).containsText("Leader changes in the last hour");
         }
     }
 
