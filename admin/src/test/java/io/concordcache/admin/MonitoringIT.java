@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.RoleUse;
@@ -67,6 +68,8 @@ class MonitoringIT {
             }
             RoleClears.of(port.store()).record("hibernate:Item", "Item", "bulk");
             var unusedLease = StoreInstruments.of(port.store()).outboxLeases().add(() -> true);
+            StoreInstruments.of(port.store())
+                    .setCertificates(() -> List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 0, 1)));
             useRole(port);
             var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
             ready = await().until(
