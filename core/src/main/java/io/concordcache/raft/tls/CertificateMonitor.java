@@ -54,8 +54,8 @@ final class CertificateMonitor {
                 certificate.getSubjectX500Principal().getName(),
                 new CertificateValidity(
                         kind,
-                        certificate.getNotBefore().getTime(),
-                        certificate.getNotAfter().getTime()));
+                        certificate.getNotBefore().toInstant().toEpochMilli(),
+                        certificate.getNotAfter().toInstant().toEpochMilli()));
     }
 
     /** Returns the warnings that are due: once a day for each certificate, and at once when it has expired. */
