@@ -78,7 +78,7 @@ class JpaSliceTest {
                 .asSubclass(Annotation.class);
         Class provider = annotation.getMethod("cacheProvider").getReturnType();
         return AnnotationDescription.Builder.ofType(annotation)
-                .define("cacheProvider", (Enum) Enum.valueOf(provider, "JCACHE"))
+                .define("cacheProvider", Enum.valueOf(provider, "JCACHE"))
                 .build();
     }
 
