@@ -106,6 +106,9 @@ public final class ChangePoller implements AutoCloseable {
     /** Guarded by {@link #polling}. */
     private @Nullable Reading lastReading;
 
+    /** The id of the cursor that a poll may have created. Guarded by {@link #polling}. */
+    private @Nullable String lastCursor;
+
     public ChangePoller(RegionContext context, List<WatchedTable> tables) {
         this.context = context;
         this.tables = tables;
@@ -311,6 +314,10 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private Reading read(Connection connection, String cursor) throws SQLException {
+        if (timer.isShutdown()) {
+            throw new SQLException("the session factory is closed"); // a read would recreate a deleted cursor
+        }
+        lastCursor = cursor;
         advanceCursor(connection);
         long began = System.nanoTime();
         PostgresqlChangeTable.Pending pending =
@@ -451,6 +458,7 @@ public final class ChangePoller implements AutoCloseable {
                 : "the polls of the change table are older than max-staleness: " + lag.cause();
     }
 
+    /** Stops polling, and deletes a private cursor. Waits a few seconds at most; a cursor that remains expires. */
     @Override
     public void close() {
         timer.shutdown();
@@ -460,9 +468,45 @@ public final class ChangePoller implements AutoCloseable {
             if (!timer.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 timer.shutdownNow();
             }
+            if (translator.hasPrivateCursor()) {
+                deleteCursorInTime();
+            }
         } catch (InterruptedException e) {
             timer.shutdownNow();
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Uses another thread, because the pool or the database may not respond. */
+    private void deleteCursorInTime() throws InterruptedException {
+        FutureTask<Boolean> deletion = new FutureTask<>(() -> {
+            String cursor = stopHits();
+            return cursor != null
+                    && Statements.run(context.sessionFactory(), connection -> {
+                        changeTable.delete(connection, cursor);
+                        return true;
+                    });
+        });
+        DaemonThreads.named("concord-hibernate-changes-close")
+                .newThread(deletion)
+                .start();
+        try {
+            var unused = deletion.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("The cursor for changes by plain SQL was not deleted, and expires instead", e);
+        } finally {
+            deletion.cancel(true);
+        }
+    }
+
+    /** Nobody waits for a node without a cursor, so its remaining sessions must get no hits. Returns the cursor's id, if there is one. */
+    private @Nullable String stopHits() throws InterruptedException {
+        polling.lockInterruptibly();
+        try {
+            context.freshness().recordPoll(polledAtNanos, translator.readersOf(tables.stream()));
+            return lastCursor;
+        } finally {
+            polling.unlock();
         }
     }
 }

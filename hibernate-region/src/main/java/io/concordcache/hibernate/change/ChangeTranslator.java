@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the keys, roles and query spaces that changed rows invalidate. Thread-safe. */
 final class ChangeTranslator {
-    private static final UUID THIS_JVM = UUID.randomUUID();
-
     /** The id that the metrics give a single node. */
     private static final String SINGLE_NODE = "member";
 
@@ -45,6 +43,7 @@ final class ChangeTranslator {
     private final Map<String, List<WatchedTable>> tables;
     private final @Nullable RegionHandle timestamps;
     private final List<RegionHandle> regions;
+    private final boolean hasPrivateCursor;
     private final String rulesDigest;
 
     ChangeTranslator(RegionContext context, List<WatchedTable> watched) {
@@ -61,8 +60,10 @@ final class ChangeTranslator {
         regions = Stream.concat(roles.stream().map(this::regionOf), Stream.ofNullable(timestamps))
                 .distinct()
                 .toList();
+        hasPrivateCursor = isSingleNode(context.store().store());
         rulesDigest = digest(List.of(
-                singleNodeId(context.store().store()),
+                // The ids of caches are their creation times, which single nodes that start together may share.
+                hasPrivateCursor ? UUID.randomUUID() : "",
                 context.mapping().querySignature(),
                 context.settings().sqlChanges().maxStaleness(),
                 CacheMapping.hasTenants(context.sessionFactory()),
@@ -79,13 +80,17 @@ final class ChangeTranslator {
                 .toString();
     }
 
-    /** The ids of caches are their creation times, which the single nodes of instances that start together may share. */
-    private static String singleNodeId(CacheStore store) {
+    private static boolean isSingleNode(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
-        return member != null && member.id().equals(SINGLE_NODE) ? THIS_JVM + "/" + System.identityHashCode(store) : "";
+        return member != null && member.id().equals(SINGLE_NODE);
     }
 
-    /** Returns an id that is equal on the nodes that invalidate the same keys in the same store. */
+    /** Returns whether no other session factory, now or later, has this one's {@link #cursorId}. That is so on a single node. */
+    boolean hasPrivateCursor() {
+        return hasPrivateCursor;
+    }
+
+    /** Returns an id that is equal on the nodes that invalidate the same keys in the same cluster. */
     String cursorId() {
         return digest(
                 List.of(rulesDigest, regions.stream().map(RegionHandle::cacheId).toList()));

@@ -179,6 +179,11 @@ final class PostgresqlChangeTable {
                 String.join(",", from.versions));
     }
 
+    /** Deletes a cursor that nobody will use again, so that it delays neither waits nor purges. */
+    void delete(Connection connection, String cursorId) throws SQLException {
+        var unused = Statements.update(connection, "delete from " + cursors + " where id = ?", cursorId);
+    }
+
     /** Deletes abandoned cursors, and some of the rows that all others have passed. Waits for no other deletion. Returns whether more rows are due. */
     boolean purge(Connection connection) throws SQLException {
         var unused = Statements.update(
