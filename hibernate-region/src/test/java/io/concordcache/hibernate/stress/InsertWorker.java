@@ -100,6 +100,11 @@ final class InsertWorker implements Runnable {
                     ((Session) session).persist(event);
                 }
                 transaction.commit();
+            } catch (PersistenceException e) {
+                if (Workload.ofThisProcess().hasOneServer()) {
+                    StressWorker.recordIfCausedByCache(e, notes);
+                }
+                throw e;
             } finally {
                 if (transaction.getStatus().canRollback()) {
                     transaction.rollback();

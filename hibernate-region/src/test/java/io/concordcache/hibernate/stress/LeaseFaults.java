@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * The faults of {@link Workload#WITH_LEASE}. Each method fails unless its fault has taken effect, and unless every
+ * The faults of the workloads with the outbox lease. Each method fails unless its fault has taken effect, and unless every
  * running application has hits and commits again afterwards.
  */
 final class LeaseFaults {
@@ -39,6 +39,43 @@ final class LeaseFaults {
         }
         awaitRecovery("hanging servers");
         setPace(Pace.NORMAL);
+    }
+
+    /** The only server is killed under continuous writes, and stays down until each application has committed without it. */
+    void killServer() throws Exception {
+        killServerUnderWrites();
+        cluster.applications().forEach(this::awaitOutboxCommits);
+        restartServer("killing the server");
+    }
+
+    /** The only server returns as soon as it can, so the applications may notice no outage. */
+    void killAndRestartServerAtOnce() throws Exception {
+        killServerUnderWrites();
+        restartServer("restarting the server at once");
+    }
+
+    /** The only server and an application are killed together. The application restarts first, and commits without the server. */
+    void killServerAnd(int writer) throws Exception {
+        killServerUnderWrites();
+        cluster.begin(Fault.KILL, writer);
+        cluster.end(Fault.KILL, writer);
+        setPace(Pace.NORMAL);
+        cluster.restart(writer);
+        awaitOutboxCommits(writer);
+        restartServer("killing the server and " + writer);
+    }
+
+    private void killServerUnderWrites() throws Exception {
+        setPace(Pace.ENDLESS_BURST);
+        cluster.runFor(random.nextInt(LEASE_MILLIS), Map.of());
+        cluster.begin(Fault.KILL, cluster.servers().get(0));
+        cluster.end(Fault.KILL, cluster.servers().get(0));
+    }
+
+    private void restartServer(String fault) throws Exception {
+        cluster.restart(cluster.servers().get(0));
+        setPace(Pace.NORMAL);
+        awaitRecovery(fault);
     }
 
     /** A leader that hangs is replaced later than one that is killed. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The stress test with the outbox lease: applications keep committing without their store, and read nothing stale. */
@@ -73,6 +74,26 @@ class LeaseStressIT {
         assertThat(checkHistory(database, cluster))
                 .containsKey(Kind.SNAPSHOT_ABORT)
                 .doesNotContainKey(Kind.CACHE_FAILURE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ONE_SERVER", "ONE_SERVER_WITHOUT_DISK"})
+    void noReadIsStaleAndNoCommitFailsWithOneServer(Workload workload) throws Exception {
+        Database database = databases().findFirst().orElseThrow();
+        StressCluster cluster = open(database, workload, readCommitted(database), Canary.NONE);
+        try (cluster) {
+            assertIsolation(cluster, TRANSACTION_READ_COMMITTED);
+            LeaseFaults faults = new LeaseFaults(cluster, random);
+            faults.awaitRecovery("the start");
+            for (int round = 0; round < ROUNDS; round++) {
+                cluster.awaitStandingCommit(anyOf(cluster.applications()));
+                faults.killServer();
+                faults.hangServersUnderContinuousWrites();
+                faults.killAndRestartServerAtOnce();
+                faults.killServerAnd(anyOf(cluster.applications()));
+            }
+        }
+        assertThat(checkHistory(database, cluster)).doesNotContainKeys(Kind.CACHE_FAILURE, Kind.SNAPSHOT_ABORT);
     }
 
     @ParameterizedTest
@@ -168,8 +189,13 @@ class LeaseStressIT {
     }
 
     private StressCluster open(Database database, String urlOptions, Canary canary) throws Exception {
+        return open(database, Workload.WITH_LEASE, urlOptions, canary);
+    }
+
+    private StressCluster open(Database database, Workload workload, String urlOptions, Canary canary)
+            throws Exception {
         return new StressCluster(
-                new StressCluster.Setup(database, Workload.WITH_LEASE, canary, Verification.OFF, urlOptions),
+                new StressCluster.Setup(database, workload, canary, Verification.OFF, urlOptions),
                 directory,
                 databaseDirectory,
                 random);

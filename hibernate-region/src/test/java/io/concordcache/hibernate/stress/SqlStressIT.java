@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,49 @@ class SqlStressIT {
         return recover(cluster);
     }
 
+    /** An application may miss the other's commits for the bound, and its own not at all. */
+    @Test
+    void noReadExceedsTheBoundWithoutAServer() throws Exception {
+        StressCluster cluster = open(Workload.NO_SERVER, Canary.NONE);
+        List<Integer> both = cluster.applications();
+        Usage usage;
+        try (cluster) {
+            usage = recover(cluster);
+            for (int killed = 0; killed < both.size(); killed++) {
+                int restarted = both.get(killed);
+                int other = both.get(1 - killed);
+                cluster.shutDown(restarted);
+                assertThat(cluster.ask(other, "cursors"))
+                        .as("the cursors of the other application and of the killed ones")
+                        .isEqualTo("up " + (1 + killed));
+                cluster.restart(restarted);
+                recover(cluster);
+
+                cluster.begin(Fault.STOP, restarted);
+                cluster.runFor(Workload.NO_SERVER.maxStaleness().toMillis() * 4, Map.of());
+                cluster.end(Fault.STOP, restarted);
+                cluster.awaitHits();
+
+                cluster.begin(Fault.KILL, restarted);
+                cluster.end(Fault.KILL, restarted);
+                cluster.restart(restarted);
+                usage = recover(cluster);
+            }
+        }
+        System.out.println("no server: " + cluster.counts() + ", " + usage);
+        assertThat(usage.hits()).as("hits in " + usage).isGreaterThan((usage.hits() + usage.misses()) / 5);
+        for (int application : both) {
+            Function<Duration, List<String>> beyond = bound ->
+                    HistoryChecker.findViolations(() -> cluster.notesSeenBy(application), StressCluster.ROWS, bound);
+            int lagging = beyond.apply(Duration.ZERO).size();
+            System.out.println("application " + application + ": " + lagging + " lagging reads");
+            assertThat(beyond.apply(Workload.NO_SERVER.maxStaleness()))
+                    .as("reproduce with -Dstress.seed=" + seed)
+                    .isEmpty();
+            assertThat(lagging).as("reads that missed a commit of the other").isPositive();
+        }
+    }
+
     @Test
     @Tag("canary")
     void aDisabledLagCheckIsDetected() throws Exception {
@@ -107,14 +151,15 @@ class SqlStressIT {
     }
 
     private StressCluster open(Canary canary) throws Exception {
+        return open(Workload.WITH_SQL, canary);
+    }
+
+    private StressCluster open(Workload workload, Canary canary) throws Exception {
         assertThat(Database.POSTGRESQL.isInstalled())
                 .as("the package postgresql is installed")
                 .isTrue();
         System.out.println("seed " + seed);
         return new StressCluster(
-                new Setup(Database.POSTGRESQL, Workload.WITH_SQL, canary),
-                directory,
-                databaseDirectory,
-                new Random(seed));
+                new Setup(Database.POSTGRESQL, workload, canary), directory, databaseDirectory, new Random(seed));
     }
 }

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 /**
  * Runs the applications and their shared database, each in its own process and network namespace. The applications are
  * the members of the cache cluster, except the last, which is a client. Those with even numbers await no unlock.
- * With {@link Workload#WITH_LEASE}, the first two members are servers. Closing stops all processes and keeps their logs.
+ * With {@link Workload#WITH_LEASE}, the first two members are servers. The workloads with one server or none have only the
+ * last two applications. Closing stops all processes and keeps their logs.
  */
 final class StressCluster implements AutoCloseable {
     static final int ROWS = 8;
@@ -193,10 +194,10 @@ final class StressCluster implements AutoCloseable {
                                 String.valueOf(ROWS),
                                 String.valueOf(random.nextLong())));
             }
-            for (int i = 1; i <= COUNT; i++) {
+            for (int i : nodes()) {
                 startNode(i, 0);
             }
-            for (int i = 1; i <= COUNT; i++) {
+            for (int i : nodes()) {
                 assertThat(awaitUp(i)).startsWith("up ");
             }
         } catch (Exception | Error e) {
@@ -277,6 +278,17 @@ final class StressCluster implements AutoCloseable {
         if (workload == Workload.WITHOUT_DISK) {
             return "concord://" + network.member(DATABASE_HOST).address() + "?operation-timeout=2s";
         }
+        if (workload == Workload.NO_SERVER) {
+            return "concord:local";
+        }
+        if (workload.hasOneServer()) {
+            String server = network.member(1).address();
+            String disk =
+                    workload == Workload.ONE_SERVER ? "&durability=fsync&directory=" + directory.resolve("server") : "";
+            return servers().contains(number)
+                    ? "concord:local?plaintext=allowed&members=" + server + "&member=" + server + disk
+                    : "concord://" + server + "?operation-timeout=2s&start-without-servers=true";
+        }
         String members = IntStream.rangeClosed(1, MEMBERS)
                 .mapToObj(network::member)
                 .map(Member::address)
@@ -315,11 +327,19 @@ final class StressCluster implements AutoCloseable {
 
     /** Returns the members that run no application. */
     List<Integer> servers() {
+        if (workload.hasOneServer()) {
+            return List.of(1);
+        }
         return workload == Workload.WITH_LEASE ? List.of(1, 2) : List.of();
     }
 
     List<Integer> applications() {
-        return IntStream.rangeClosed(servers().size() + 1, COUNT).boxed().toList();
+        int first = workload.hasLease() || workload == Workload.NO_SERVER ? COUNT - 1 : 1;
+        return IntStream.rangeClosed(first, COUNT).boxed().toList();
+    }
+
+    private List<Integer> nodes() {
+        return Stream.concat(servers().stream(), applications().stream()).toList();
     }
 
     /** Waits until the client knows a leader. */
@@ -507,6 +527,15 @@ final class StressCluster implements AutoCloseable {
         }
     }
 
+    /** Shuts an application down gracefully, and waits for its exit. */
+    void shutDown(int number) throws InterruptedException {
+        send(number, "shut down");
+        assertThat(process(number).waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .as("application %d shuts down", number)
+                .isTrue();
+        assertThat(process(number).exitValue()).as("see %s", errors(number)).isZero();
+    }
+
     void restart(int number) throws Exception {
         long ahead = randomClockOffset();
         startNode(number, ahead);
@@ -536,11 +565,11 @@ final class StressCluster implements AutoCloseable {
 
     /** Returns the invalid reads so far. The applications are suspended during the check. */
     List<String> invalidReads() throws Exception {
-        for (int i = 1; i <= COUNT; i++) {
+        for (int i : nodes()) {
             signal(i, "STOP");
         }
         List<String> wrong = HistoryChecker.findViolations(this::notes, ROWS, workload.maxStaleness());
-        for (int i = 1; i <= COUNT; i++) {
+        for (int i : nodes()) {
             signal(i, "CONT");
         }
         return wrong;
@@ -554,6 +583,19 @@ final class StressCluster implements AutoCloseable {
     Stream<Observation> notes() {
         int first = workload == Workload.WITH_SQL ? OUTSIDE : applications().get(0);
         return IntStream.rangeClosed(first, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
+    }
+
+    /** Returns the observations of one application, and the others' changes of rows as if plain SQL had made them. */
+    Stream<Observation> notesSeenBy(int application) {
+        Stream<Observation> others = applications().stream()
+                .filter(number -> number != application)
+                .map(this::notes)
+                .flatMap(ObservationLog::read)
+                .filter(each -> each.what() == Kind.BEGUN || each.what() == Kind.COMMITTED)
+                .map(each -> each.what() == Kind.BEGUN
+                        ? new Observation(Kind.BEGUN_OUTSIDE, each.row(), each.from(), each.to(), each.words())
+                        : each);
+        return Stream.concat(ObservationLog.read(notes(application)), others);
     }
 
     Map<String, VerifiedHits> verifiedHits() {

@@ -21,9 +21,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -120,13 +117,14 @@ final class StressMain {
                 .untilAsserted(() -> DatabaseServer.execute(url, "select 1"));
     }
 
-    private static void tables(String url, int rows) throws SQLException {
+    private static void tables(String url, int rows) {
         awaitDatabase(url);
-        boolean hasTriggers = Workload.ofThisProcess() == Workload.WITH_SQL;
+        boolean hasTriggers = Workload.ofThisProcess().hasTriggers();
         // Only a session factory with the cache installs triggers and creates the lease's tables.
-        StandardServiceRegistryBuilder registry = hasTriggers || Workload.ofThisProcess() == Workload.WITH_LEASE
-                ? cachedDatabase(url, open(URI.create("concord:local")))
-                : database(url).applySetting("hibernate.cache.use_second_level_cache", "false");
+        StandardServiceRegistryBuilder registry =
+                hasTriggers || Workload.ofThisProcess().hasLease()
+                        ? cachedDatabase(url, open(URI.create("concord:local")))
+                        : database(url).applySetting("hibernate.cache.use_second_level_cache", "false");
         try (SessionFactory factory = open(registry.applySetting("hibernate.hbm2ddl.auto", "create"))) {
             factory.inTransaction(session -> {
                 session.createNativeMutationQuery(
@@ -140,13 +138,6 @@ final class StressMain {
                     BatchWorker.insertRows(session);
                 }
             });
-        }
-        if (hasTriggers) {
-            // This process's cursor would keep the applications from purging the change table.
-            try (Connection connection = DriverManager.getConnection(url);
-                    Statement statement = connection.createStatement()) {
-                statement.execute("delete from concord_change_cursor");
-            }
         }
         System.out.println("up");
     }
@@ -163,7 +154,7 @@ final class StressMain {
             throws IOException, ReflectiveOperationException {
         CacheStore opened = open(store);
         StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(opened, canary, notes));
-        if (Workload.ofThisProcess() == Workload.WITH_LEASE) {
+        if (Workload.ofThisProcess().hasLease()) {
             registry.applySetting("hibernate.connection.datasource", new LeaseConnections(database, canary));
         }
         if (Workload.ofThisProcess() == Workload.WITH_REPLICA) {
@@ -191,6 +182,12 @@ final class StressMain {
         Statistics seen = factory.getStatistics();
         Map<String, Runnable> commands = new HashMap<>();
         commands.put("report", () -> report(seen, notes));
+        commands.put("shut down", () -> shutDown(factory));
+        commands.put(
+                "cursors",
+                () -> factory.inSession(session -> System.out.println("up "
+                        + session.createNativeQuery("select count(*) from concord_change_cursor", Long.class)
+                                .getSingleResult())));
         commands.put("leader", () -> reportLeader(opened));
         commands.put(
                 "isolation",
@@ -211,6 +208,13 @@ final class StressMain {
                 String.valueOf(seen.getSecondLevelCacheMissCount()),
                 String.valueOf(seen.getQueryCacheHitCount()),
                 String.valueOf(RoutingConnections.replicaTransactions()));
+    }
+
+    /** Closes the session factory while the workers are using it, which ends them, and exits. */
+    private static void shutDown(SessionFactory factory) {
+        Thread.setDefaultUncaughtExceptionHandler((failed, e) -> {});
+        factory.close();
+        Runtime.getRuntime().halt(0);
     }
 
     /** Keeps erasing wrong predictions. This workload has so many rollbacks that locks would hardly ever be sent early. */

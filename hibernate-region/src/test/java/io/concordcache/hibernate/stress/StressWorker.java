@@ -65,15 +65,15 @@ final class StressWorker implements Runnable {
                 step(random.nextInt(rows));
             } catch (PersistenceException | WriteAttempt.Injected e) {
                 // rolled back after a write conflict, a missing leader or an injected failure
-                if (workload == Workload.WITH_LEASE) {
-                    recordIfCausedByCache(e);
+                if (workload.hasLease()) {
+                    recordIfCausedByCache(e, notes);
                 }
             }
             LockSupport.parkNanos(random.nextLong(pauseNanos) * (Workload.pace == Workload.Pace.SLOW ? 20 : 1));
         }
     }
 
-    private void recordIfCausedByCache(RuntimeException failure) {
+    static void recordIfCausedByCache(RuntimeException failure, ObservationLog notes) {
         List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .toList();
         if (causes.stream().noneMatch(CacheException.class::isInstance)) {
@@ -98,7 +98,7 @@ final class StressWorker implements Runnable {
         stepBeganNanos = System.nanoTime();
         boolean isBurst = Workload.isBurst();
         // A write would remove an entry that plain SQL left stale before that entry exceeds the bound.
-        boolean onlyReads = workload == Workload.WITH_SQL && !isBurst;
+        boolean onlyReads = workload.hasTriggers() && !isBurst;
         int which = onlyReads ? Integer.MAX_VALUE : random.nextInt(isBurst ? 1_000 : 6_000);
         if (which < 40) {
             inTransaction(factory.openSession(), (session, attempt) -> change(session, attempt, row));
@@ -311,7 +311,7 @@ final class StressWorker implements Runnable {
                 if (random.nextInt(20) == 0) {
                     violateConstraint(session);
                 }
-                if (workload == Workload.WITH_SQL) {
+                if (workload.hasTriggers()) {
                     session.doWork(connection -> attempt.takeSequenceNumbersAndStates(connection, Kind.BEGUN));
                 } else {
                     withConnection(session, attempt::takeSequenceNumbers);

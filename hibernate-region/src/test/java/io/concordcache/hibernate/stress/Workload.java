@@ -15,7 +15,13 @@ enum Workload {
     /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
     WITH_REPLICA,
     /** A member and a client use the outbox lease. The other two members are servers, so they can hang by themselves. */
-    WITH_LEASE;
+    WITH_LEASE,
+    /** Two clients of one server with {@code fsync} use the outbox lease, and can start without that server. */
+    ONE_SERVER,
+    /** The same without a disk. */
+    ONE_SERVER_WITHOUT_DISK,
+    /** Two applications with single nodes learn of each other's commits from triggers. Needs PostgreSQL. */
+    NO_SERVER;
 
     static final Duration REPLICA_LAG = Duration.ofMillis(500);
 
@@ -47,9 +53,21 @@ enum Workload {
         return "-D" + PROPERTY + "=" + name();
     }
 
+    boolean hasOneServer() {
+        return this == ONE_SERVER || this == ONE_SERVER_WITHOUT_DISK;
+    }
+
+    boolean hasLease() {
+        return this == WITH_LEASE || hasOneServer();
+    }
+
+    boolean hasTriggers() {
+        return this == WITH_SQL || this == NO_SERVER;
+    }
+
     /** Is well below the time between bursts, so that a stale entry can exceed it. */
     Duration maxStaleness() {
-        return this == WITH_SQL ? Duration.ofMillis(500) : Duration.ZERO;
+        return hasTriggers() ? Duration.ofMillis(500) : Duration.ZERO;
     }
 
     /** Returns a worker's longest pause between steps. Frequent restarts need spare CPU time. */
@@ -57,16 +75,17 @@ enum Workload {
         return switch (this) {
             case WITHOUT_DISK, MOSTLY_INSERTS -> 80_000_000;
             case WITH_LEASE -> 20_000_000;
+            case ONE_SERVER, ONE_SERVER_WITHOUT_DISK, NO_SERVER -> 5_000_000;
             case HIBERNATE, WITH_SQL, WITH_REPLICA -> 200_000;
         };
     }
 
     Map<String, Object> settings() {
-        if (this == WITH_LEASE) {
+        if (hasLease()) {
             return Map.of(
                     "hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
         }
-        return this == WITH_SQL
+        return hasTriggers()
                 ? Map.of(
                         "hibernate.cache.concord.sql-changes",
                         "all",
