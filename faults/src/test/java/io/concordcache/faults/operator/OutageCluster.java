@@ -2,30 +2,47 @@ package io.concordcache.faults.operator;
 
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three servers with disks that fail together, for tests of their clients. Closing it kills them. */
+/** Servers that fail together, for tests of their clients. Closing it kills them. */
 public final class OutageCluster implements AutoCloseable {
     private static final int SIZE = 3;
 
     private final FreePorts.Block ports = FreePorts.reserveBlock();
-    private final List<Member> members = IntStream.range(0, SIZE)
-            .mapToObj(i -> new Member("s" + i, "127.0.0.1", ports.first() + 2 * i)) // the next port is the admin port
-            .toList();
+    private final List<Member> members;
+    private final Durability durability;
     private final ServerProcesses servers;
 
     /**
-     * Starts no server.
+     * Defines three servers with disks, and starts none.
      *
      * @param home the server distribution
      * @param output for logs and data; what is there is deleted
      */
     public OutageCluster(Path home, Path output) throws IOException, InterruptedException {
+        this(home, output, SIZE, Durability.DISK);
+    }
+
+    /** The same for a server that runs alone. */
+    public static OutageCluster ofOneServer(Path home, Path output, Durability durability)
+            throws IOException, InterruptedException {
+        return new OutageCluster(home, output, 1, durability);
+    }
+
+    private OutageCluster(Path home, Path output, int size, Durability durability)
+            throws IOException, InterruptedException {
+        this.durability = durability;
+        members = IntStream.range(0, size)
+                .mapToObj(i -> new Member("s" + i, "127.0.0.1", ports.first() + 2 * i)) // the next is the admin port
+                .toList();
         Disks.delete(output);
         ServerLauncher launcher = new ServerLauncher(home, output.resolve("temporary"));
         launcher.archiveClasses();
@@ -40,7 +57,13 @@ public final class OutageCluster implements AutoCloseable {
     /** Returns before the servers are ready. */
     public void start() throws IOException {
         for (Member member : members) {
-            servers.start(new MemberStep(MemberStep.Verb.START, member, members));
+            List<String> options = new ArrayList<>(List.of(
+                    "--members-away=" + ActionPlanner.AWAY_MILLIS + "ms",
+                    "--durability=" + durability.name().toLowerCase(Locale.ROOT)));
+            if (durability != Durability.MEMORY) {
+                options.add("--directory=" + servers.directory(member.name()));
+            }
+            servers.start(member, members, options);
         }
     }
 
@@ -53,6 +76,13 @@ public final class OutageCluster implements AutoCloseable {
     public void kill() throws InterruptedException {
         for (Member member : members) {
             servers.kill(member.name());
+        }
+    }
+
+    /** Shuts the servers down gracefully. */
+    public void stop() throws InterruptedException {
+        for (Member member : members) {
+            servers.stop(member.name());
         }
     }
 
