@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.h2.tools.Server;
 
 /**
- * Two instances of a shop keep selling while all cache servers are killed and restarted. After each sale, the other
+ * Two instances of a shop keep selling while their three cache servers, or their only one, are killed and restarted. After each sale, the other
  * instance reads the article. A failed sale or a stale read ends the example with an exception.
  */
 public final class Outage {
@@ -33,14 +33,16 @@ public final class Outage {
 
     /** Runs the example with the server that is installed in the directory {@code -Dexamples.server}. */
     public static void main(String[] args) throws Exception {
-        if (args.length > 0) {
-            System.err.println("Usage: examples/run outage");
+        boolean hasOneServer = List.of(args).equals(List.of("--one-server"));
+        if (args.length > 0 && !hasOneServer) {
+            System.err.println("Usage: examples/run outage [--one-server]");
             System.exit(2);
         }
-        show(System.out, Path.of(System.getProperty("examples.server", "server/target/concord")));
+        show(System.out, Path.of(System.getProperty("examples.server", "server/target/concord")), hasOneServer ? 1 : 3);
     }
 
-    static void show(PrintStream out, Path installation) throws IOException, InterruptedException, SQLException {
+    static void show(PrintStream out, Path installation, int serverCount)
+            throws IOException, InterruptedException, SQLException {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database = Server.createTcpServer("-tcpPort", "0").start();
         Outage shop = new Outage(out);
@@ -48,7 +50,7 @@ public final class Outage {
                 Servers servers = new Servers(installation)) {
             String url =
                     owner.getMetaData().getURL().replace("mem:", "tcp://127.0.0.1:" + database.getPort() + "/mem:");
-            shop.run(servers, url + ";LOCK_TIMEOUT=" + TIMEOUT.toMillis());
+            shop.run(servers, serverCount, url + ";LOCK_TIMEOUT=" + TIMEOUT.toMillis());
         } finally {
             for (Child instance : shop.instances) {
                 instance.kill();
@@ -57,10 +59,18 @@ public final class Outage {
         }
     }
 
-    private void run(Servers servers, String url) throws IOException, InterruptedException {
-        out.println("starting three servers and two instances with the outbox lease, each a process");
-        List<String> members = Cluster.members(List.of("s1", "s2", "s3"));
-        String uri = "concord://" + String.join(",", servers.startCluster(members));
+    private void run(Servers servers, int serverCount, String url) throws IOException, InterruptedException {
+        boolean isAlone = serverCount == 1;
+        out.printf(
+                "starting %s and two instances with the outbox lease, each a process%n",
+                isAlone ? "one server" : "three servers");
+        List<String> members = Cluster.members(List.of("s1", "s2", "s3").subList(0, serverCount));
+        String addresses = String.join(",", servers.startCluster(members));
+        String uri = "concord://" + addresses + "?start-without-servers=true";
+        if (isAlone) {
+            out.println("  $ concord server --members " + addresses + " --directory DIRECTORY --durability fsync");
+            OutageApplication.cacheProperties(uri).forEach((key, value) -> out.println("  " + key + "=" + value));
+        }
         for (int i = 0; i < 2; i++) {
             instances.add(new Child(OutageApplication.class, uri, url));
             expectOk(instances.get(i).read());
@@ -68,11 +78,14 @@ public final class Outage {
         expectOk(instances.get(0).ask("create"));
         sellUntilHitsOn(instances);
 
-        out.println("killing all servers with kill -9");
+        out.println("killing " + (isAlone ? "the server" : "all servers") + " with kill -9");
         servers.killAll();
         sellUntilHitsOn(List.of());
 
-        out.println("restarting the servers, whose disks still have the old article");
+        out.println(
+                isAlone
+                        ? "restarting the server, whose disk still has the old article"
+                        : "restarting the servers, whose disks still have the old article");
         servers.launchCluster(members);
         sellUntilHitsOn(instances);
         out.printf("%,d sales; none failed, and no read was stale%n", sold);

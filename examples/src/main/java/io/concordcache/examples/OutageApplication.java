@@ -6,6 +6,8 @@ import jakarta.persistence.Id;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 
@@ -24,15 +26,22 @@ final class OutageApplication {
 
     private OutageApplication() {}
 
+    /** Returns all that an instance sets for its cache. */
+    static Map<String, String> cacheProperties(String uri) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        properties.put("hibernate.cache.region.factory_class", "concord");
+        properties.put("hibernate.cache.concord.uri", uri);
+        properties.put("hibernate.cache.concord.on-unavailable", "outbox");
+        properties.put("hibernate.cache.concord.outbox-lease", "true");
+        return properties;
+    }
+
     /** Takes the store's URI and a JDBC URL. */
     public static void main(String[] args) {
         try {
-            SessionFactory factory = new Configuration()
-                    .addAnnotatedClass(Article.class)
-                    .setProperty("hibernate.cache.region.factory_class", "concord")
-                    .setProperty("hibernate.cache.concord.uri", args[0])
-                    .setProperty("hibernate.cache.concord.on-unavailable", "outbox")
-                    .setProperty("hibernate.cache.concord.outbox-lease", "true")
+            Configuration configuration = new Configuration().addAnnotatedClass(Article.class);
+            cacheProperties(args[0]).forEach(configuration::setProperty);
+            SessionFactory factory = configuration
                     .setProperty("hibernate.connection.url", args[1])
                     .setProperty("hibernate.hbm2ddl.auto", "update")
                     .setProperty("hibernate.generate_statistics", "true")

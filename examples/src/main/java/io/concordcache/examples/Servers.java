@@ -44,7 +44,10 @@ final class Servers implements AutoCloseable {
     /** Like {@link #startCluster}, without waiting. Members that ran before keep their data. */
     Map<String, Process> launchCluster(List<String> members) throws IOException {
         return launchServers(
-                members, (name, address) -> List.of("--members", String.join(",", members), "--member", name));
+                members,
+                (name, address) -> members.size() == 1
+                        ? List.of("--members", address, "--durability", "fsync") // its disk has the only copy
+                        : List.of("--members", String.join(",", members), "--member", name));
     }
 
     private Map<String, Process> launchServers(List<String> members, BiFunction<String, String, List<String>> options)

@@ -316,12 +316,26 @@ class ExamplesTest {
     @Tag("slow")
     @Tag("long")
     void instancesKeepSellingWithoutServers() throws Exception {
-        Outage.show(new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"));
+        Outage.show(new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"), 3);
         System.out.println(printed());
         assertThat(printed())
                 .containsPattern("starting three servers.*\\R.*; [1-9]\\S* reads from the cache")
                 .containsPattern("killing all servers.*\\R  100 sales.*; 0 reads from the cache")
                 .containsPattern("restarting the servers.*\\R.*; [1-9]\\S* reads from the cache")
+                .contains("none failed, and no read was stale");
+        assertThat(children()).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("long")
+    void instancesKeepSellingWithoutTheirOnlyServer() throws Exception {
+        Outage.show(new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"), 1);
+        System.out.println(printed());
+        assertThat(printed())
+                .containsPattern("outbox-lease=true\\R.*; [1-9]\\S* reads from the cache")
+                .containsPattern("killing the server.*\\R  100 sales.*; 0 reads from the cache")
+                .containsPattern("restarting the server,.*\\R.*; [1-9]\\S* reads from the cache")
                 .contains("none failed, and no read was stale");
         assertThat(children()).isEmpty();
     }
