@@ -9,14 +9,17 @@ import io.concordcache.hibernate.SharedServers;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.settings.Durability;
 import jakarta.persistence.EntityManagerFactory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +31,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 
 /**
@@ -52,17 +57,11 @@ class OneServerIT {
     @ParameterizedTest
     @EnumSource(names = {"FSYNC", "MEMORY"})
     void onlyEvictionsFailWithoutTheServer(Durability durability) throws Exception {
-        Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
-        Path output =
-                Path.of("target", "faults", "one-server", durability.name().toLowerCase(Locale.ROOT));
         String url = SharedServers.takePostgresql().createDatabase();
-        try (OutageCluster server = OutageCluster.ofOneServer(home, output, durability)) {
-            server.start();
-            await().atMost(Duration.ofMinutes(2)).until(server::isReady);
-            // Applications in one JVM share their client, unless they spell the address differently.
+        try (OutageCluster server = define(durability.name().toLowerCase(Locale.ROOT), durability)) {
+            startAndAwait(server);
             try (AnnotationConfigApplicationContext one = start(server.addresses(), url);
-                    AnnotationConfigApplicationContext two =
-                            start(server.addresses().replace("127.0.0.1", "localhost"), url);
+                    AnnotationConfigApplicationContext two = startSecond(server, url);
                     StockLoad load = new StockLoad(
                             List.of(one.getBean(Stocks.class), two.getBean(Stocks.class)),
                             one.getBean(JdbcTemplate.class))) {
@@ -71,6 +70,53 @@ class OneServerIT {
                 injectFaults(server, load, List.of(one, two));
             }
         }
+    }
+
+    /** The other application caches the old value while the lock is lost. The commit must still invalidate it. */
+    @Test
+    void aCommitThatOutlastsAnEmptyRestartLeavesNoStaleEntry() throws Exception {
+        String url = SharedServers.takePostgresql().createDatabase();
+        try (OutageCluster server = define("lost-lock", Durability.MEMORY)) {
+            startAndAwait(server);
+            try (AnnotationConfigApplicationContext one = start(server.addresses(), url);
+                    AnnotationConfigApplicationContext two = startSecond(server, url)) {
+                Stocks writer = one.getBean(Stocks.class);
+                Stocks reader = two.getBean(Stocks.class);
+                writer.create(0);
+                awaitSpringHit(reader, 0);
+                PlatformTransactionManager transactions = one.getBean(PlatformTransactionManager.class);
+                TransactionStatus transaction = transactions.getTransaction(null);
+                writer.addAndEvict(0);
+                transaction.flush();
+
+                server.kill();
+                startAndAwait(server);
+                awaitSpringHit(reader, 0);
+                transactions.commit(transaction);
+
+                await().atMost(Duration.ofSeconds(10)).until(() -> reader.find(0) == 1);
+                assertThat(reader.cached(0, () -> {})).isOne();
+                awaitSpringHit(reader, 1);
+            }
+        }
+    }
+
+    private static void awaitSpringHit(Stocks instance, long expected) {
+        await().atMost(Duration.ofMinutes(2)).until(() -> {
+            AtomicBoolean isMiss = new AtomicBoolean();
+            assertThat(instance.cached(0, () -> isMiss.set(true))).isEqualTo(expected);
+            return !isMiss.get();
+        });
+    }
+
+    private static OutageCluster define(String name, Durability durability) throws IOException, InterruptedException {
+        Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
+        return OutageCluster.ofOneServer(home, Path.of("target", "faults", "one-server", name), durability);
+    }
+
+    private static void startAndAwait(OutageCluster server) throws IOException {
+        server.start();
+        await().atMost(Duration.ofMinutes(2)).until(server::isReady);
     }
 
     private static void injectFaults(OutageCluster server, StockLoad load, List<ApplicationContext> applications)
@@ -95,6 +141,11 @@ class OneServerIT {
             server.start();
             awaitRecovery("a graceful restart", load, applications);
         }
+    }
+
+    /** Applications in one JVM share their client, unless they spell the address differently. */
+    private static AnnotationConfigApplicationContext startSecond(OutageCluster server, String url) {
+        return start(server.addresses().replace("127.0.0.1", "localhost"), url);
     }
 
     private static AnnotationConfigApplicationContext start(String server, String url) {
