@@ -32,7 +32,7 @@ final class OutageApplication {
         properties.put("hibernate.cache.region.factory_class", "concord");
         properties.put("hibernate.cache.concord.uri", uri);
         properties.put("hibernate.cache.concord.on-unavailable", "outbox");
-        properties.put("hibernate.cache.concord.outbox-lease", "true");
+        properties.put("hibernate.cache.concord.outbox-lease", "all");
         return properties;
     }
 

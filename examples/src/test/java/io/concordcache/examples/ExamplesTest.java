@@ -333,7 +333,7 @@ class ExamplesTest {
         Outage.show(new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"), 1);
         System.out.println(printed());
         assertThat(printed())
-                .containsPattern("outbox-lease=true\\R.*; [1-9]\\S* reads from the cache")
+                .containsPattern("outbox-lease=all\\R.*; [1-9]\\S* reads from the cache")
                 .containsPattern("killing the server.*\\R  100 sales.*; 0 reads from the cache")
                 .containsPattern("restarting the server,.*\\R.*; [1-9]\\S* reads from the cache")
                 .contains("none failed, and no read was stale");

@@ -154,7 +154,7 @@ class OneServerIT {
                 "concord.start-without-servers", "true",
                 "concord.hibernate.enabled", "true",
                 "concord.hibernate.on-unavailable", "outbox",
-                "concord.hibernate.outbox-lease", "true",
+                "concord.hibernate.outbox-lease", "all",
                 "spring.datasource.hikari.maximum-pool-size", "11",
                 "spring.datasource.url", url,
                 "spring.jpa.hibernate.ddl-auto", "update",

@@ -83,7 +83,7 @@ enum Workload {
     Map<String, Object> settings() {
         if (hasLease()) {
             return Map.of(
-                    "hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "true");
+                    "hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-lease", "all");
         }
         return hasTriggers()
                 ? Map.of(
