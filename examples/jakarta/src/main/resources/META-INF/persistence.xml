@@ -14,10 +14,10 @@
       <!-- Otherwise WildFly replaces the region factory with Infinispan -->
       <property name="wildfly.jpa.regionfactory" value="false"/>
       <property name="hibernate.cache.infinispan.shared" value="false"/>
-      <!-- Hibernate 6.6 looks up a class on every class load, which recurses endlessly in Open Liberty -->
       <!-- Payara also needs this line, which the other servers must not have:
       <property name="hibernate.transaction.jta.platform" value="SunOne"/>
       -->
+      <!-- Hibernate 6.6 looks up a class on every class load, which recurses endlessly in Open Liberty -->
       <property name="hibernate.enhancer.enableDirtyTracking" value="false"/>
       <property name="hibernate.enhancer.enableLazyInitialization" value="false"/>
       <!-- Quarkus builds the mapping without a connection -->

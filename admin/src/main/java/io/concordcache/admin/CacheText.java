@@ -11,6 +11,7 @@ import io.concordcache.raft.store.ExpiryAttribute;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,10 @@ public final class CacheText {
             return "custom";
         }
         ExpiryRule rule = definition.expiry();
+        if (!Stream.of(rule.onAccess(), rule.onUpdate())
+                .allMatch(later -> later.equals(Expiry.UNCHANGED) || later.equals(rule.onCreation()))) {
+            return "custom";
+        }
         if (rule.onCreation().equals(Expiry.ETERNAL)) {
             return "none";
         }

@@ -508,7 +508,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     public Iterable<String> getCacheNames() {
         Set<String> names = ownNames();
         if (settings.hasDiscoverableCaches()) {
-            openableNames().stream().filter(settings::isDiscoverable).forEach(names::add);
+            openableNames(() -> store().caches()).stream()
+                    .filter(settings::isDiscoverable)
+                    .forEach(names::add);
         }
         return markDiscovered(names);
     }
@@ -548,11 +550,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return names;
     }
 
-    /** Returns the store's caches that were never open here and need no {@code createCache}; none if the store does not respond. */
-    private Set<String> openableNames() {
+    /** Returns the listed caches that were never open here and need no {@code createCache}; none if the store does not respond. */
+    private Set<String> openableNames(Supplier<List<CacheInfo>> listing) {
         Set<String> names = new TreeSet<>();
         try {
-            for (CacheInfo info : store().caches()) {
+            for (CacheInfo info : listing.get()) {
                 String name = info.definition().name();
                 if (!Objects.equals(openedIds.get(name), info.id())
                         && !Objects.equals(provider.closedCaches(uri).get(name), info.id())
@@ -586,7 +588,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         checkOpen();
         Objects.requireNonNull(cacheName, "the cache name is null");
         if (!caches.containsKey(cacheName)
-                && (ownNames().contains(cacheName) || openableNames().contains(cacheName))) {
+                && (ownNames().contains(cacheName)
+                        || openableNames(() -> store().caches(Set.of(cacheName)))
+                                .contains(cacheName))) {
             var unused = getCache(cacheName);
         }
         CacheComponents<?, ?> cache = caches.get(cacheName);

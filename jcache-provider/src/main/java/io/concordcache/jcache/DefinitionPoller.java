@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -129,6 +130,7 @@ final class DefinitionPoller {
             baselines = Map.copyOf(known);
         }
         if (open.isEmpty()) {
+            forgetClosed(baselines, Set.of(), id -> true);
             return;
         }
         long rollbacks = store.rollbacks();
@@ -139,7 +141,7 @@ final class DefinitionPoller {
         logChanges(all);
         Map<String, CacheInfo> byName = new HashMap<>();
         all.forEach(info -> byName.put(info.definition().name(), info));
-        forgetClosed(baselines, openNames, byName);
+        forgetClosed(baselines, openNames, all.stream().map(CacheInfo::id).collect(Collectors.toSet())::contains);
         for (CacheComponents<?, ?> cache : open) {
             CacheInfo named = byName.get(cache.name());
             CacheInfo listed = cache.matches(named) ? named : null;
@@ -157,12 +159,11 @@ final class DefinitionPoller {
 
     /** Drops the baselines of destroyed caches, and of those that were not open at two listings: one may be about to open. */
     private synchronized void forgetClosed(
-            Map<Long, CacheDefinition> baselines, Set<String> open, Map<String, CacheInfo> listed) {
+            Map<Long, CacheDefinition> baselines, Set<String> open, Predicate<Long> exists) {
         Set<Long> closed = new HashSet<>();
         baselines.forEach((id, definition) -> {
-            CacheInfo now = listed.get(definition.name());
             boolean isOpen = open.contains(definition.name());
-            if (now == null || now.id() != id || (!isOpen && notOpen.contains(id))) {
+            if (!exists.test(id) || (!isOpen && notOpen.contains(id))) {
                 known.remove(id);
             } else if (!isOpen) {
                 closed.add(id);

@@ -199,6 +199,14 @@ public final class CacheState {
         return stored;
     }
 
+    /** Returns the number of {@link #storedCaches} without listing them. */
+    public int storedCount() {
+        return count()
+                + (int) shards.all().stream()
+                        .filter(partition -> !exists(-partition.info().id()))
+                        .count();
+    }
+
     /** Returns a counter that changes whenever an effective definition may have changed. */
     public long timesAmended() {
         return timesAmended;

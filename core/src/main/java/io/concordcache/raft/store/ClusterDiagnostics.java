@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Combines the members' diagnostics for the status command and the console. Internal to Concord.
  *
  * @param members by member name; lacks those that did not respond or run release 0.6.0 or older
+ * @param unlisted the names of the members that have reported their status, but no diagnostics
  */
-public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, long nowMillis) {
+public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<String> unlisted, long nowMillis) {
     /** A rolling restart of five members causes fewer changes of the leader than this. */
     private static final int MANY_ELECTIONS = 10;
 
@@ -54,23 +55,29 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, long no
 
     public ClusterDiagnostics {
         members = new TreeMap<>(members);
+        unlisted = List.copyOf(unlisted);
     }
 
     /** Asks the members that have reported their status. Blocks. */
     public static ClusterDiagnostics of(ClusterAdmin admin, ClusterStatus status) {
         Map<String, MemberDiagnostics> byName = new TreeMap<>();
+        List<String> unlisted = List.of();
         if (admin instanceof MemberDiagnostics.Source source) {
-            source.diagnostics(ConcordRelease.respondingIds(status))
-                    .forEach((id, member) -> byName.put(Member.nameOf(id), member));
+            List<String> ids = ConcordRelease.respondingIds(status);
+            source.diagnostics(ids).forEach((id, member) -> byName.put(Member.nameOf(id), member));
+            unlisted = ids.stream()
+                    .map(Member::nameOf)
+                    .filter(name -> !byName.containsKey(name))
+                    .toList();
         }
-        return new ClusterDiagnostics(byName, System.currentTimeMillis());
+        return new ClusterDiagnostics(byName, unlisted, System.currentTimeMillis());
     }
 
     /** Returns a copy for a caller without the access role {@code admin}. */
     public ClusterDiagnostics withoutAddresses() {
         Map<String, MemberDiagnostics> hidden = new TreeMap<>();
         members.forEach((name, member) -> hidden.put(name, member.withoutAddresses()));
-        return new ClusterDiagnostics(hidden, nowMillis);
+        return new ClusterDiagnostics(hidden, unlisted, nowMillis);
     }
 
     /** Returns the clients, beginning with those that delay writes. */
@@ -140,6 +147,16 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, long no
                 .anyMatch(member -> member.twoVoterMillis() >= MemberDiagnostics.TWO_VOTER_GRACE.toMillis())) {
             warnings.add(MemberDiagnostics.TWO_VOTER_WARNING);
         }
+        if (!unlisted.isEmpty()) {
+            warnings.add("the clients and certificates of " + String.join(", ", unlisted)
+                    + " are not listed; a member reports them if it runs release 0.7.0 or newer and responds in time");
+        }
+        members.forEach((name, member) -> {
+            if (member.clients().size() >= MemberDiagnostics.MAX_CLIENTS) {
+                warnings.add("only " + MemberDiagnostics.MAX_CLIENTS + " clients of " + name
+                        + " are listed, beginning with the slowest");
+            }
+        });
         return warnings;
     }
 

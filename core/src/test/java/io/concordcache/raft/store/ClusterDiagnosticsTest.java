@@ -6,6 +6,7 @@ import io.concordcache.raft.store.CertificateValidity.Kind;
 import io.concordcache.raft.store.ClusterDiagnostics.Client;
 import io.concordcache.raft.store.MemberDiagnostics.Connection;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class ClusterDiagnosticsTest {
                                 serving(),
                                 "b",
                                 new MemberDiagnostics(List.of(), elections, twoVoters.toMillis(), List.of())),
+                        List.of(),
                         NOW)
                 .warnings();
     }
@@ -36,6 +38,7 @@ class ClusterDiagnosticsTest {
                 Map.of(
                         "a", serving(older, new Connection("x", "i:1", "0.7.0", 0, List.of())),
                         "b", serving(older, new Connection("x", "i:2", "0.7.0", 500, List.of()))),
+                List.of(),
                 NOW);
         assertThat(cluster.clients())
                 .containsExactly(
@@ -59,17 +62,29 @@ class ClusterDiagnosticsTest {
     @Test
     void aSharedAuthorityHasOneWarningWithoutHiddenAddresses() {
         MemberDiagnostics member = new MemberDiagnostics(List.of(), 0, 0, EXPIRING);
-        assertThat(new ClusterDiagnostics(Map.of("a", member, "b", member), NOW).warnings())
+        assertThat(new ClusterDiagnostics(Map.of("a", member, "b", member), List.of(), NOW).warnings())
                 .singleElement()
                 .asString()
                 .contains("authority of member a and 1 more expires at");
 
-        ClusterDiagnostics cluster =
-                new ClusterDiagnostics(Map.of("a", serving(new Connection("x", "i:1", "0.7.0", 0, EXPIRING))), NOW);
+        ClusterDiagnostics cluster = new ClusterDiagnostics(
+                Map.of("a", serving(new Connection("x", "i:1", "0.7.0", 0, EXPIRING))), List.of(), NOW);
         assertThat(cluster.warnings()).singleElement().asString().contains("client i:1");
         assertThat(cluster.withoutAddresses().warnings())
                 .singleElement()
                 .asString()
                 .doesNotContain("i:1");
+    }
+
+    @Test
+    void anIncompleteListOfClientsSaysSo() {
+        Connection[] many = new Connection[MemberDiagnostics.MAX_CLIENTS];
+        Arrays.fill(many, new Connection(null, "h:1", null, 0, List.of()));
+        assertThat(new ClusterDiagnostics(Map.of("a", serving(many)), List.of("b"), NOW)
+                        .withoutAddresses()
+                        .warnings())
+                .satisfiesExactly(
+                        older -> assertThat(older).contains("of b are not listed"),
+                        full -> assertThat(full).contains("only 1000 clients of a"));
     }
 }

@@ -138,7 +138,7 @@ public final class MemberStatusReporter {
                 now.position().lastIndex(),
                 machine.applied().get(),
                 machine.snapshotIndex(),
-                state.shards().hasPartitions() ? state.storedCaches().size() : state.count(),
+                state.storedCount(),
                 state.footprint().entries(),
                 problem(),
                 leasedClients());

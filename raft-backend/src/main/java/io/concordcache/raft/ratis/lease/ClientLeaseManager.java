@@ -238,7 +238,7 @@ public final class ClientLeaseManager implements LogObserver {
         } else {
             granting.acknowledge(lease, number, served);
         }
-        caller.client().invalidationAcknowledged(System.nanoTime());
+        caller.client().invalidationAcknowledged(number, System.nanoTime());
         clients.values().stream()
                 .filter(client -> client.caller.equals(caller))
                 .forEach(client -> client.unacknowledged.set(0));
@@ -252,7 +252,7 @@ public final class ClientLeaseManager implements LogObserver {
                 continue; // its lease will expire
             }
             Response message = response(drop);
-            client.caller.client().invalidationSent(System.nanoTime(), longest.toNanos());
+            client.caller.client().invalidationSent(drop.number(), System.nanoTime(), longest.toNanos());
             if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
                 client.caller.push(message);
             } else {

@@ -2,7 +2,10 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.wire.Request;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +17,10 @@ public final class ClientRecord {
 
     private Request.@Nullable Introduction introduction;
 
-    private boolean isAwaited;
-    private long awaitedSince;
+    /** When each unacknowledged invalidation was sent, by its number, oldest first. */
+    private final Map<Long, Long> awaited = new LinkedHashMap<>();
 
-    /** No write waits longer than this for the pending acknowledgement. */
+    /** No write waits longer than this for an acknowledgement. */
     private long maxWait;
 
     private long longestDelay;
@@ -36,32 +39,39 @@ public final class ClientRecord {
     }
 
     /** Records that an invalidation was sent, for which writes wait until the lease of this length expires. */
-    public synchronized void invalidationSent(long now, long leaseNanos) {
-        settleIfExpired(now);
-        if (!isAwaited) {
-            isAwaited = true;
-            awaitedSince = now;
-            maxWait = leaseNanos;
+    public synchronized void invalidationSent(long number, long now, long leaseNanos) {
+        settleExpired(now);
+        awaited.put(number, now);
+        maxWait = leaseNanos;
+    }
+
+    /** Records the acknowledgement of one invalidation, or of all if the number is 0, which releases the lease. */
+    public synchronized void invalidationAcknowledged(long number, long now) {
+        settleExpired(now);
+        if (number == 0) {
+            awaited.values().forEach(since -> settle(since, now));
+            awaited.clear();
+        }
+        Long since = awaited.remove(number);
+        if (since != null) {
+            settle(since, now);
         }
     }
 
-    public synchronized void invalidationAcknowledged(long now) {
-        settleIfExpired(now);
-        if (isAwaited) {
-            settle(now);
+    private void settleExpired(long now) {
+        for (Iterator<Long> each = awaited.values().iterator(); each.hasNext(); ) {
+            long since = each.next();
+            if (now - since < maxWait) {
+                return;
+            }
+            each.remove();
+            settle(since, since + maxWait);
         }
     }
 
-    private void settleIfExpired(long now) {
-        if (isAwaited && now - awaitedSince >= maxWait) {
-            settle(awaitedSince + maxWait);
-        }
-    }
-
-    private void settle(long end) {
-        isAwaited = false;
-        if (end - awaitedSince >= recentDelay(end)) {
-            longestDelay = end - awaitedSince;
+    private void settle(long since, long end) {
+        if (end - since >= recentDelay(end)) {
+            longestDelay = end - since;
             longestDelayAt = end;
         }
     }
@@ -71,8 +81,9 @@ public final class ClientRecord {
     }
 
     synchronized MemberDiagnostics.Connection describe(String address, long now) {
-        settleIfExpired(now);
-        long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(recentDelay(now), isAwaited ? now - awaitedSince : 0));
+        settleExpired(now);
+        long pending = awaited.isEmpty() ? 0 : now - awaited.values().iterator().next();
+        long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(recentDelay(now), pending));
         Request.Introduction known = introduction;
         return known == null
                 ? new MemberDiagnostics.Connection(null, address, null, millis, List.of())

@@ -131,6 +131,7 @@ public final class RpcService {
                     || request instanceof Request.Position
                     || request instanceof Request.WatchHistory
                     || request instanceof Request.Progress
+                    || request instanceof Request.Introduction
                     || request instanceof Request.InvalidationAck;
         }
 
@@ -143,7 +144,8 @@ public final class RpcService {
                     || request instanceof Request.ReadUnderLease
                     || request instanceof Request.ConditionalRead
                     || request instanceof Request.AbsenceCause
-                    || request instanceof Request.CachesProbe;
+                    || request instanceof Request.CachesProbe
+                    || request instanceof Request.SomeCachesProbe;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {
