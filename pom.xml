@@ -32,27 +32,27 @@
   </scm>
 
   <modules>
-    <module>bom</module>
-    <module>serialization</module>
-    <module>module-descriptor</module>
-    <module>core</module>
-    <module>client</module>
+    <module>release/bom</module>
+    <module>internal/serialization</module>
+    <module>internal/module-descriptor</module>
+    <module>internal/core</module>
+    <module>internal/client</module>
     <module>raft-backend</module>
-    <module>metrics</module>
-    <module>admin</module>
+    <module>addons/metrics</module>
+    <module>addons/admin</module>
     <module>jcache-provider</module>
-    <module>tracing</module>
-    <module>openfeature</module>
+    <module>addons/tracing</module>
+    <module>addons/openfeature</module>
     <module>server</module>
-    <module>jcache-transactions</module>
+    <module>internal/jcache-transactions</module>
     <module>jcache-annotations</module>
     <module>tck</module>
     <module>hibernate-region</module>
     <module>spring-boot-starter</module>
-    <module>bundles</module>
-    <module>bundles/jcache-client</module>
-    <module>bundles/hibernate-client</module>
-    <module>bundles/spring-boot-client-starter</module>
+    <module>release/bundles</module>
+    <module>release/bundles/jcache-client</module>
+    <module>release/bundles/hibernate-client</module>
+    <module>release/bundles/spring-boot-client-starter</module>
     <module>faults</module>
     <module>examples</module>
     <module>examples/spring</module>
@@ -1034,7 +1034,7 @@
     <profile>
       <id>console</id>
       <modules>
-        <module>admin/console</module>
+        <module>addons/admin/console</module>
       </modules>
     </profile>
     <!-- examples for Quarkus and application servers, which are downloaded; not part of the normal build -->

@@ -15,19 +15,19 @@ class ApiPageTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final String PREFIX = "io.concordcache.";
     private static final List<String> PRODUCT_MODULES = List.of(
-            "admin",
-            "client",
-            "core",
+            "addons/admin",
+            "addons/metrics",
+            "addons/openfeature",
+            "addons/tracing",
             "hibernate-region",
+            "internal/client",
+            "internal/core",
+            "internal/serialization",
             "jcache-annotations",
             "jcache-provider",
-            "metrics",
-            "openfeature",
             "raft-backend",
-            "serialization",
             "server",
-            "spring-boot-starter",
-            "tracing");
+            "spring-boot-starter");
 
     private static List<String> matches(String regex, String text) {
         return Pattern.compile(regex)

@@ -33,7 +33,7 @@ class ReadmeTest {
     private static final String START = "docs/getting-started.md";
 
     /** The directories whose sources may hold a snippet. */
-    private static final List<String> SOURCES = List.of("examples", "tracing/src/test");
+    private static final List<String> SOURCES = List.of("examples", "addons/tracing/src/test");
 
     /** Returns the README and every page of the manual, relative to the root. */
     private static List<String> pages() throws IOException {
@@ -172,7 +172,10 @@ class ReadmeTest {
     @Test
     void linksResolve() throws IOException {
         Pattern link = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
-        try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.walk(ROOT.resolve("docs")))) {
+        Stream<Path> ofFolders = Stream.of("addons", "internal", "release")
+                .map(folder -> ROOT.resolve(folder).resolve("README.md"));
+        try (Stream<Path> files =
+                Stream.concat(ofFolders, Stream.concat(Files.list(ROOT), Files.walk(ROOT.resolve("docs"))))) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
                 for (MatchResult found : link.matcher(read(page)).results().toList()) {

@@ -25,7 +25,7 @@ import org.springframework.util.ReflectionUtils;
 @Tag("slow")
 class RuleCanaryTest {
     private static final List<Path> SOURCES = List.of(
-            Path.of("../jcache-transactions/src/main/java/io/concordcache/transactions"),
+            Path.of("../internal/jcache-transactions/src/main/java/io/concordcache/transactions"),
             Path.of("src/main/java/io/concordcache/spring/cache"));
 
     @TempDir

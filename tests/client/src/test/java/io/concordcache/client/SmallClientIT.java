@@ -326,7 +326,7 @@ class SmallClientIT {
     }
 
     private static String bundle(String name) throws IOException {
-        return Files.readString(ROOT.resolve("bundles/" + name + "/target/class-path"));
+        return Files.readString(ROOT.resolve("release/bundles/" + name + "/target/class-path"));
     }
 
     /** Maven leaves every jar on the class path that no module descriptor requires. */

@@ -37,11 +37,17 @@ final class QuarkusProject {
         link(downloads, repository, "io");
         link(downloads.resolve("io"), repository.resolve("io"), "concordcache");
         install("parent", "pom.xml", ".pom");
-        install("bom", "bom/pom.xml", ".pom");
-        for (String module :
-                List.of("serialization", "module-descriptor", "core", "client", "raft-backend", "hibernate-region")) {
-            install(module, module + "/pom.xml", ".pom");
-            install(module, module + "/target/concord-" + module + "-" + VERSION + ".jar", ".jar");
+        install("bom", "release/bom/pom.xml", ".pom");
+        for (String folder : List.of(
+                "internal/serialization",
+                "internal/module-descriptor",
+                "internal/core",
+                "internal/client",
+                "raft-backend",
+                "hibernate-region")) {
+            String module = Path.of(folder).getFileName().toString();
+            install(module, folder + "/pom.xml", ".pom");
+            install(module, folder + "/target/concord-" + module + "-" + VERSION + ".jar", ".jar");
         }
     }
 

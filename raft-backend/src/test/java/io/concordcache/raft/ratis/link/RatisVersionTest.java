@@ -30,7 +30,8 @@ class RatisVersionTest {
 
     @Test
     void theBomManagesEveryRatisJar() throws Exception {
-        Document bom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File("../bom/pom.xml"));
+        Document bom =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File("../release/bom/pom.xml"));
         XPath xpath = XPathFactory.newInstance().newXPath();
         assertThat(ON_CLASS_PATH).isNotEmpty().allSatisfy(artifact -> {
             String reference = xpath.evaluate("//dependency[artifactId='" + artifact + "']/version", bom);
