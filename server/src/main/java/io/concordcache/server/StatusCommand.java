@@ -143,7 +143,7 @@ final class StatusCommand extends SingleServerCommand {
                                 .flatMap(member -> member.certificates().stream())
                                 .toList()),
                         "warnings",
-                        warnings.isEmpty() ? null : String.join(". ", warnings)),
+                        warnings.isEmpty() ? null : String.join(" | ", warnings)),
                 status.leader() == null
                         ? String.valueOf(Health.of(status, null, null).lastError())
                         : null);

@@ -102,7 +102,7 @@ public final class AdminServer implements AutoCloseable {
      */
     public static AdminServer start(CacheStore store, AdminSettings settings) {
         AccessFileWatcher access = settings.accessFile() == null ? null : AccessFileWatcher.open(settings.accessFile());
-        Tls tls = settings.tls() == null ? null : Tls.open(settings.tls());
+        Tls tls = settings.tls() == null ? null : Tls.openForAdminPort(settings.tls());
         try {
             return new AdminServer(store, settings, access, tls);
         } catch (IOException e) {

@@ -333,7 +333,8 @@ final class MemberComponents {
                 monitor.guard(),
                 replica,
                 authorizer,
-                new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
+                new AppendHandler(
+                        settings, replica, writer, leases.notifier(), authorizer, forwarding, monitor::hasServed),
                 new StreamHandler(authorizer, changeStreams, resumableStreams, consistency, reads, copy),
                 List.of(
                         peerHandler,

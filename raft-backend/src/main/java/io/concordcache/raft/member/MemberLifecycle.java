@@ -75,6 +75,9 @@ final class MemberLifecycle implements ExitHook.Task {
     /** Whether this member has served, and so has to leave its cluster on shutdown. */
     private volatile boolean served;
 
+    /** Whether the log says that this member waits to be added. */
+    private volatile boolean awaitsOperator;
+
     MemberLifecycle(MemberComponents components) {
         this.components = components;
         this.startReporter = new StartReporter(components);
@@ -182,10 +185,12 @@ final class MemberLifecycle implements ExitHook.Task {
             return;
         }
         String who = "member " + components.cluster.self() + " of cluster '" + components.settings.clusterName() + "'";
-        if (needsOperatorToAdd(components.cluster)) {
+        if (needsOperatorToAdd(components.cluster) && !awaitsOperator) {
             components.log.waiting(who, "to be added");
+            awaitsOperator = true;
             return;
         }
+        awaitsOperator = false;
         Member leads = components.statusReporter.leader();
         components.log.started(
                 who,
@@ -360,6 +365,9 @@ final class MemberLifecycle implements ExitHook.Task {
         components.replicaSupervisor.supervise();
         if (components.voterReconciler != null) {
             components.voterReconciler.reconcile();
+        }
+        if (awaitsOperator && voters != null && components.statusReporter.leader() != null) {
+            logStartup();
         }
         if (voters != null) {
             components.log.reportLeader(components.statusReporter.leader());

@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
@@ -10,6 +11,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -127,7 +129,8 @@ class DiagnosticsIT {
             });
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(diagnostics(client).warnings())
-                            .anyMatch(warning -> warning.contains("authority of member m1 and 3 more expires at"))
+                            .anyMatch(warning -> warning.contains(
+                                    "authority of member m1 and 3 more of the members and clients expires at"))
                             .anyMatch(warning -> warning.contains("certificate of member")));
             assertThat(Health.of(cluster.follower()).healthy()).isTrue();
 
@@ -219,6 +222,41 @@ class DiagnosticsIT {
             write(server, cache);
             assertThat(diagnostics(server).clients()).singleElement().matches(ClusterDiagnostics.Client::delaysWrites);
             proxy.resume();
+        }
+    }
+
+    @Test
+    void aMemberThatAnOperatorAddsLogsItsStart() throws IOException {
+        List<Member> members = LocalCluster.freeMembers(2);
+        List<Member> first = members.subList(0, 1);
+        try (LogLines log = new LogLines(Log.STORES.getName());
+                MemberStore server = MemberStore.start(
+                        MemberSettings.memory().with(new ClusterSettings(members.get(0), first, false)));
+                MemberStore joining = MemberStore.start(
+                        MemberSettings.memory().with(new ClusterSettings(members.get(1), members, true)))) {
+            server.admin().addMember(members.get(1));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(log.all())
+                            .anyMatch(line ->
+                                    line.contains("Concord started") && line.contains("member " + members.get(1))));
+            assertThat(joining.admin().status().members()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aClientNamesTheExpiredCertificateOfItsServer() throws IOException {
+        TestCa authority = new TestCa("authority");
+        List<Member> members = LocalCluster.freeMembers(1);
+        TlsSettings expiring = authority.write(
+                directory.resolve("server"),
+                authority.issue("server", Duration.ofSeconds(4), members.get(0).host()));
+        TlsSettings valid = issue(authority, "application");
+        try (LocalCluster unused =
+                LocalCluster.start(members, settings -> settings.with(SecuritySettings.of(expiring)))) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> connect(members, valid).close())
+                            .hasMessageContaining("the member's certificate has expired (NotAfter"));
         }
     }
 }

@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.CertificateExpiredException;
 import java.util.Arrays;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -75,12 +76,21 @@ public final class Handshake {
             socket.setSoTimeout(0);
             return secured;
         } catch (IOException e) {
-            String problem = "TLS with " + address.getHostString() + ":" + address.getPort() + " failed: "
-                    + e.getMessage() + "; check that both sides use TLS, that each trusts the certificate of the other"
-                    + " (tls.trust), that none has expired, and that the member's is for this host";
+            String problem = "TLS with " + address.getHostString() + ":" + address.getPort() + " failed: " + explain(e);
             boolean cutOff = !(e instanceof SSLException) || e.getCause() instanceof EOFException;
             throw cutOff ? new IOException(problem, e) : new RefusedLinkException(problem, e);
         }
+    }
+
+    private static String explain(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                return "the member's certificate has expired (" + cause.getMessage()
+                        + "); renew it as SECURITY.md#renewing-certificates describes";
+            }
+        }
+        return failure.getMessage() + "; check that both sides use TLS, that each trusts the certificate of the other"
+                + " (tls.trust), that none has expired, and that the member's is for this host";
     }
 
     /** Confirms to the connecting side that its certificate was accepted. */

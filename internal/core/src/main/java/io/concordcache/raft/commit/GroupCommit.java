@@ -578,16 +578,16 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     private static StoreUnavailableException notApplied(String why, @Nullable Throwable cause) {
-        return new StoreUnavailableException("not applied: " + why + because(cause), cause);
+        return new StoreUnavailableException("not applied: " + why + because(why, cause), cause);
     }
 
     private static OutcomeUnknownException unknown(String why, @Nullable Throwable cause) {
         return new OutcomeUnknownException(
-                why + "; the write may or may not have been applied" + because(cause), cause);
+                why + "; the write may or may not have been applied" + because(why, cause), cause);
     }
 
-    private static String because(@Nullable Throwable cause) {
-        return cause == null ? "" : " (" + cause.getMessage() + ")";
+    private static String because(String why, @Nullable Throwable cause) {
+        return cause == null || why.contains(String.valueOf(cause.getMessage())) ? "" : " (" + cause.getMessage() + ")";
     }
 
     private static void fail(CommitBatch batch, StoreException failure) {

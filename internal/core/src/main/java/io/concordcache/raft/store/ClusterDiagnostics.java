@@ -133,11 +133,11 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<St
             addExpiring(
                     client.certificates, client.address == null ? "a client" : "client " + client.address, expiring);
         }
-        expiring.forEach((certificate, nodes) ->
-                warnings.add("the TLS " + certificate.kind().label() + " of " + nodes.get(0)
-                        + (nodes.size() > 1 ? " and " + (nodes.size() - 1) + " more" : "") + " "
-                        + certificate.describe(nowMillis)
-                        + ", after which new connections fail; replace the files"));
+        expiring.forEach((certificate, nodes) -> warnings.add("the TLS "
+                + certificate.kind().label() + " of " + nodes.get(0)
+                + (nodes.size() > 1 ? " and " + (nodes.size() - 1) + " more of the members and clients" : "") + " "
+                + certificate.describe(nowMillis)
+                + ", after which new connections fail; renew it as SECURITY.md#renewing-certificates describes"));
         Long elections = recentElections();
         if (elections != null && elections >= MANY_ELECTIONS) {
             warnings.add("the leader has changed " + elections

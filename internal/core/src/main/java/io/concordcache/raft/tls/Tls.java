@@ -28,11 +28,13 @@ public final class Tls implements AutoCloseable {
     private static final CertificateMonitor EXPIRY = new CertificateMonitor();
 
     private final TlsSettings settings;
+    private final String user;
     private final FileChangeDetector watch;
     private final ScheduledExecutorService timer;
     private volatile TlsFiles.Loaded loaded;
 
-    private Tls(TlsSettings settings) {
+    private Tls(TlsSettings settings, String user) {
+        this.user = user;
         this.settings = settings;
         watch = new FileChangeDetector(settings.files());
         loaded = TlsFiles.load(settings);
@@ -49,7 +51,12 @@ public final class Tls implements AutoCloseable {
      * @throws StartException if a file is missing or invalid; the message names it and the remedy
      */
     public static Tls open(TlsSettings settings) {
-        return new Tls(settings);
+        return new Tls(settings, "TLS");
+    }
+
+    /** Opens the files as {@link #open} does, and names the admin port when it logs a reload. */
+    public static Tls openForAdminPort(TlsSettings settings) {
+        return new Tls(settings, "TLS of the admin port");
     }
 
     /** Reloads changed files, at the second poll that finds them in the same state. */
@@ -59,18 +66,18 @@ public final class Tls implements AutoCloseable {
                 return;
             }
             loaded = TlsFiles.load(settings);
-            LOG.info("TLS: reloaded the files for new connections: {}", settings.files());
+            LOG.info("{}: reloaded the files for new connections: {}", user, settings.files());
         } catch (StartException e) {
-            LOG.warn("TLS: cannot load the changed files; keeping the previous ones: {}", e.getMessage());
+            LOG.warn("{}: cannot load the changed files; keeping the previous ones: {}", user, e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("TLS: cannot load the changed files; keeping the previous ones", e);
+            LOG.warn("{}: cannot load the changed files; keeping the previous ones", user, e);
         }
     }
 
     private void warnOfExpiry() {
         for (String warning : EXPIRY.dueWarnings(loaded.certificates(), System.currentTimeMillis())) {
             LOG.warn(
-                    "TLS: {}. Open connections outlive it, but new ones then fail, as at the next failover. Replace the files, which needs no restart: {}",
+                    "TLS: {}. Open connections outlive it, but new ones then fail, as at the next failover. Replace the files as SECURITY.md#renewing-certificates describes, which needs no restart: {}",
                     warning,
                     settings.files());
         }

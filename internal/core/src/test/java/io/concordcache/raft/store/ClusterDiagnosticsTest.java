@@ -65,7 +65,7 @@ class ClusterDiagnosticsTest {
         assertThat(new ClusterDiagnostics(Map.of("a", member, "b", member), List.of(), NOW).warnings())
                 .singleElement()
                 .asString()
-                .contains("authority of member a and 1 more expires at");
+                .contains("authority of member a and 1 more of the members and clients expires at");
 
         ClusterDiagnostics cluster = new ClusterDiagnostics(
                 Map.of("a", serving(new Connection("x", "i:1", "0.7.0", 0, EXPIRING))), List.of(), NOW);

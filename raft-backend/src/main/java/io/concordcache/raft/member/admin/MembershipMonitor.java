@@ -118,7 +118,8 @@ public final class MembershipMonitor implements AutoCloseable {
         }
     }
 
-    boolean hasServed() {
+    /** Returns whether this member's start is complete. */
+    public boolean hasServed() {
         return hasServed;
     }
 

@@ -24,6 +24,7 @@ import io.concordcache.raft.wire.Response;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Appends entries from other members and clients if this member is the leader, or forwards them on request. */
@@ -35,19 +36,24 @@ public final class AppendHandler {
     private final RequestAuthorizer authorizer;
     private final PeerClient forwarding;
 
+    /** Whether this member's start is complete, which raises the feature level of a new store. */
+    private final BooleanSupplier hasServed;
+
     public AppendHandler(
             MemberSettings settings,
             Replica replica,
             LogWriter log,
             CommitNotifier notifier,
             RequestAuthorizer authorizer,
-            PeerClient forwarding) {
+            PeerClient forwarding,
+            BooleanSupplier hasServed) {
         this.settings = settings;
         this.replica = replica;
         this.log = log;
         this.notifier = notifier;
         this.authorizer = authorizer;
         this.forwarding = forwarding;
+        this.hasServed = hasServed;
     }
 
     /** The leader trusts members, so the caller's roles are checked here. May wait for a cache that this replica lacks. */
@@ -93,6 +99,7 @@ public final class AppendHandler {
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
+        boolean isLevelProvisional = !hasServed.getAsBoolean(); // read before the level, which may be raised meanwhile
         List<AuditFormatter.Action> actions =
                 AuditFormatter.actions(append.entry().commands(), replica.state());
         try {
@@ -102,10 +109,11 @@ public final class AppendHandler {
             checkLeaseHolders(append.entry().commands());
         } catch (RequestRejectedException e) {
             // A newly elected leader may not know all caches or the feature level yet.
+            boolean mayPassLater = e.reason() == Reason.NOT_UNDERSTOOD
+                    ? isLevelProvisional || !member.isReady()
+                    : e.reason() == Reason.NO_SUCH_CACHE && !member.isReady();
             StoreException reported =
-                    (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
-                            ? new StoreUnavailableException("this member has just become leader")
-                            : e;
+                    mayPassLater ? new StoreUnavailableException("this member has just become leader") : e;
             actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(reported)));
             return CompletableFuture.completedFuture(ResponseMapper.toResponse(reported));
         } catch (StoreException e) {
