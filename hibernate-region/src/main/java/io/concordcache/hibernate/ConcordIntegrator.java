@@ -1,7 +1,7 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.compat.DeleteListenerAdapter;
-import io.concordcache.hibernate.compat.HitRepairListener;
+import io.concordcache.hibernate.compat.event.DeleteListenerAdapter;
+import io.concordcache.hibernate.compat.event.HitRepairListener;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.MisplacedSettings;
 import io.concordcache.hibernate.config.RegionSettings;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.compat.BootInternals;
+import io.concordcache.hibernate.compat.reflect.BootInternals;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import java.util.HashMap;

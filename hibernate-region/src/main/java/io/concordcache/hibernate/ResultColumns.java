@@ -1,6 +1,6 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.raft.marshal.MarshalException;
 import java.io.Serializable;
 import java.util.ArrayList;

@@ -42,7 +42,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_COMPAT_USES_INTERNALS = noClasses()
             .that()
-            .resideOutsideOfPackage(ROOT + ".compat")
+            .resideOutsideOfPackage(ROOT + ".compat..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.hibernate..internal..")
@@ -69,7 +69,7 @@ class ArchitectureTest {
             .layer("root")
             .definedBy(ROOT)
             .layer("compat")
-            .definedBy(ROOT + ".compat")
+            .definedBy(ROOT + ".compat..")
             .layer("config")
             .definedBy(ROOT + ".config")
             .layer("codec")

@@ -4,7 +4,7 @@ import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.member.MemberStore;

@@ -1,6 +1,6 @@
 package io.concordcache.spring;
 
-import io.concordcache.hibernate.compat.BootInternals;
+import io.concordcache.hibernate.compat.reflect.BootInternals;
 import io.concordcache.hibernate.config.ApplicationProperties.JCacheFactory;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;

@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.hibernate;
 
 import io.concordcache.benchmarks.jmh.AnnotatedHit;
-import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.overhead.CostMeter;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.FreePorts;

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.Callers;
-import io.concordcache.hibernate.compat.ModelInternals;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.database.SnapshotIsolationCheck;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RoleTraits;
 import io.concordcache.hibernate.mapping.CacheMapping;

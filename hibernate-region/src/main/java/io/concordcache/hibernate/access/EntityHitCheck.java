@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.hibernate.compat.MultiLoadDecorator;
-import io.concordcache.hibernate.compat.PersistObserver;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.event.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.event.PersistObserver;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;

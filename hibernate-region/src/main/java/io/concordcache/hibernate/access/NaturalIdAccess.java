@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.SpringConnections;
-import io.concordcache.hibernate.compat.WorkObserver;
+import io.concordcache.hibernate.compat.connection.SpringConnections;
+import io.concordcache.hibernate.compat.connection.WorkObserver;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.change;
 
 import io.concordcache.hibernate.codec.KeyCodec;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.ColumnType;

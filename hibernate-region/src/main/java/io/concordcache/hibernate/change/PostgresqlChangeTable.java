@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Array;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

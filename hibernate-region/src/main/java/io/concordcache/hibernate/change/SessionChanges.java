@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.MutationType;
-import io.concordcache.hibernate.compat.SessionInternals;
-import io.concordcache.hibernate.compat.SpringConnections;
-import io.concordcache.hibernate.compat.WorkObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.SpringConnections;
+import io.concordcache.hibernate.compat.connection.WorkObserver;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.raft.core.Bytes;

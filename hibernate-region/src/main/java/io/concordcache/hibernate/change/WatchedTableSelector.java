@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.RoutingDataSources;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;

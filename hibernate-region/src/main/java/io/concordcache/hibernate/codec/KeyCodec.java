@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.codec;
 
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;

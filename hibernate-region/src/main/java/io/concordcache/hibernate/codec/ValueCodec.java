@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.codec;
 
-import io.concordcache.hibernate.compat.HibernateVersion;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;

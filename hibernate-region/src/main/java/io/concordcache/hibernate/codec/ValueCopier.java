@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.codec;
 
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import java.sql.Blob;

@@ -1,5 +1,8 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Proxies;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

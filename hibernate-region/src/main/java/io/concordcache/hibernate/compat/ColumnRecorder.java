@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.raft.marshal.copy.OmittedFields;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,11 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.connection.FailureObserver;
+import io.concordcache.hibernate.compat.connection.ObservedConnection;
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
+import io.concordcache.hibernate.compat.reflect.LinkageCheck;
+import io.concordcache.hibernate.compat.reflect.SpringCoupling;
 import io.concordcache.raft.log.Log;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;

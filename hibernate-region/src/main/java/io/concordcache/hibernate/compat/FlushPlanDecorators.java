@@ -1,5 +1,12 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
+import io.concordcache.hibernate.compat.reflect.Proxies;
+import io.concordcache.hibernate.compat.statement.BoundValues;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;

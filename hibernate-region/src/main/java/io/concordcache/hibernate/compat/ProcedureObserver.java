@@ -1,5 +1,11 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.DeclaredCall;
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Proxies;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.hibernate.dialect.Dialect;

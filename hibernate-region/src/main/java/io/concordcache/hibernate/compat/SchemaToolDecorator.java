@@ -1,5 +1,8 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
+import io.concordcache.hibernate.compat.reflect.Proxies;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;

@@ -1,5 +1,13 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
+import io.concordcache.hibernate.compat.reflect.Proxies;
+import io.concordcache.hibernate.compat.statement.BoundValues;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.RoutingDataSources;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;

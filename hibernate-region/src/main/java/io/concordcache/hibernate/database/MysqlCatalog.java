@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Connection;

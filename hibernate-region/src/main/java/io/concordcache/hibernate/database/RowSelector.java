@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.KeyShape;
 import io.concordcache.hibernate.mapping.MappedTable;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.CollectionAccess;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.collection.spi.PersistentCollection;

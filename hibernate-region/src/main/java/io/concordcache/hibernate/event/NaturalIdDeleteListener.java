@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.NaturalIdAccess;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import java.util.function.Consumer;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.PostDeleteEvent;

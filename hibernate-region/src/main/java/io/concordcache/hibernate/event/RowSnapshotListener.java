@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.event;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.SessionLocks;

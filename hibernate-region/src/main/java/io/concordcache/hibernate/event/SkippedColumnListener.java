@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.event;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.event.spi.EventSource;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.EntityAccess;
 import io.concordcache.hibernate.access.NaturalIdAccess;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.PostInsertEvent;
 import org.hibernate.event.spi.PostInsertEventListener;

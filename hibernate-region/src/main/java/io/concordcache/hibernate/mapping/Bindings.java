@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.ModelInternals;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;

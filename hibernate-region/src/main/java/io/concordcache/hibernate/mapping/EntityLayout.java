@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

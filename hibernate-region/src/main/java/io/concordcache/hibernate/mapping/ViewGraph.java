@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.ModelInternals;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

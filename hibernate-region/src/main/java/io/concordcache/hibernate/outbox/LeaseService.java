@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.hibernate.compat.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.RoutingDataSources;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;

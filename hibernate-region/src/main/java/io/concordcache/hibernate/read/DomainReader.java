@@ -2,8 +2,8 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.Callers;
-import io.concordcache.hibernate.compat.FetchPlans;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.SessionReads;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.read;
 
-import io.concordcache.hibernate.compat.FetchPlans;
-import io.concordcache.hibernate.compat.QueryInternals;
+import io.concordcache.hibernate.compat.query.FetchPlans;
+import io.concordcache.hibernate.compat.query.QueryInternals;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.read;
 
-import io.concordcache.hibernate.compat.QueryInternals;
+import io.concordcache.hibernate.compat.query.QueryInternals;
 import java.util.HashMap;
 import java.util.Map;
 import org.hibernate.metamodel.mapping.ModelPart;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.read;
 
-import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;

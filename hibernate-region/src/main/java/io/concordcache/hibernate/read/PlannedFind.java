@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.FetchPlans;
+import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.store.MissReason;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.read;
 
-import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.mapping.Role;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.FetchPlans;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.query.FetchPlans;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionReader;
 import io.concordcache.hibernate.transaction.RegionReads;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.read;
 
-import io.concordcache.hibernate.compat.ModelInternals;
-import io.concordcache.hibernate.compat.QueryInternals;
+import io.concordcache.hibernate.compat.query.QueryInternals;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;

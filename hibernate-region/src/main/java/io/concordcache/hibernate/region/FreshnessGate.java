@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.hibernate.compat.WorkObserver;
+import io.concordcache.hibernate.compat.connection.WorkObserver;
 import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;

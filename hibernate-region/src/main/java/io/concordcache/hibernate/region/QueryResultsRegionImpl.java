@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.hibernate.compat.Callers;
-import io.concordcache.hibernate.compat.GeneratedSelect;
-import io.concordcache.hibernate.compat.QueryCacheInternals;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.transaction.SessionReads;

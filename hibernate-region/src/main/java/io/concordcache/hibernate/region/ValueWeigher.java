@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

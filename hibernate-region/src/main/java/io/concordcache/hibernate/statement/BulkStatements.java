@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.compat.GeneratedSelect;
-import io.concordcache.hibernate.compat.MutationType;
-import io.concordcache.hibernate.compat.QueryInternals;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.QueryInternals;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.Assignments;
 import io.concordcache.hibernate.mapping.MappedTable;

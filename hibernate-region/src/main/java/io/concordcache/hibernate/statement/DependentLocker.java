@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.RoleInvalidator;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.CacheMapping;

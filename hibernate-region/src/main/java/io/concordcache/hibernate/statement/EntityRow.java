@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.compat.ModelInternals;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.EntityLayout;
 import io.concordcache.hibernate.mapping.MappedTable;

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.compat.BoundValues;
-import io.concordcache.hibernate.compat.Callers;
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.statement.BoundValues;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.MappedTable;

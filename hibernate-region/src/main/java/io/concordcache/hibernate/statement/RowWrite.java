@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.TableChange;
 import java.util.Collection;

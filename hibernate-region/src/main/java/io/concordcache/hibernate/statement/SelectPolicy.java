@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.MvccDatabase;
 import io.concordcache.hibernate.transaction.SessionConnection;

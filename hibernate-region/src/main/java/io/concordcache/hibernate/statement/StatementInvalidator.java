@@ -1,11 +1,11 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.codec.KeyCodec;
-import io.concordcache.hibernate.compat.DeclaredCall;
-import io.concordcache.hibernate.compat.GeneratedSelect;
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.MutationType;
-import io.concordcache.hibernate.compat.StatementListener;
+import io.concordcache.hibernate.compat.connection.DeclaredCall;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.PossibleViews;

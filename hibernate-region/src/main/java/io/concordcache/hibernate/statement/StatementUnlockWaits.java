@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.codec.KeyCodec;
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;

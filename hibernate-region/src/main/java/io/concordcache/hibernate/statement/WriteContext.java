@@ -2,8 +2,8 @@ package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.RoleInvalidator;
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.database.RowValues;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.CompletionQueue;
+import io.concordcache.hibernate.compat.event.CompletionQueue;
 import io.concordcache.hibernate.store.RoleHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.raft.log.Log;
 import jakarta.transaction.Synchronization;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.ConnectionUser;
-import io.concordcache.hibernate.compat.SessionInternals;
-import io.concordcache.hibernate.compat.SqlObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionUser;
+import io.concordcache.hibernate.compat.connection.SqlObserver;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.raft.jdbc.CommitFailures;
 import java.util.Objects;
 import java.util.function.Supplier;

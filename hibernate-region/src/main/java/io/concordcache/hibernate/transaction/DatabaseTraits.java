@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SpringIsolation;
+import io.concordcache.hibernate.compat.connection.SpringIsolation;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.util.function.Consumer;

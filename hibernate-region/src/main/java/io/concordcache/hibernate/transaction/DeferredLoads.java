@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Slot;
 import jakarta.transaction.Status;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SelectShape;
-import io.concordcache.hibernate.compat.SelectShape.Coverage;
+import io.concordcache.hibernate.compat.query.SelectShape;
+import io.concordcache.hibernate.compat.query.SelectShape.Coverage;
 import java.util.HashSet;
 import java.util.Set;
 import org.hibernate.SessionEventListener;

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
-import io.concordcache.hibernate.compat.ConnectionUser;
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionUser;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RecentLoads;

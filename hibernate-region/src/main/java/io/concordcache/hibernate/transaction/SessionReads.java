@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.Bytes;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.raft.jdbc.NarayanaCommits;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;

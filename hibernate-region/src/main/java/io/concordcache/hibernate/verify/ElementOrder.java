@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.Callers;
-import io.concordcache.hibernate.compat.GeneratedSelect;
-import io.concordcache.hibernate.compat.QueryCacheInternals;
-import io.concordcache.hibernate.compat.ResultShape;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.ResultShape;
 import io.concordcache.hibernate.config.VerifySettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;

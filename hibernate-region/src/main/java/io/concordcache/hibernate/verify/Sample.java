@@ -2,7 +2,7 @@ package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.SampledRegion;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;

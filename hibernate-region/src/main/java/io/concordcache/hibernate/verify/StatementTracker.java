@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.StatementListener;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;

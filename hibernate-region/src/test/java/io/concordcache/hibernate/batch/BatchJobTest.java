@@ -16,7 +16,7 @@ import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.batch.BatchEntities.Article;
 import io.concordcache.hibernate.batch.BatchEntities.Label;
 import io.concordcache.hibernate.batch.BatchEntities.Shelf;
-import io.concordcache.hibernate.compat.CompletionQueue;
+import io.concordcache.hibernate.compat.event.CompletionQueue;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;

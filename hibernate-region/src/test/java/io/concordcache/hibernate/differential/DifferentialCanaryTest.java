@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.VerifiedHits;
-import io.concordcache.hibernate.compat.GeneratedSelect;
-import io.concordcache.hibernate.compat.Mutation;
-import io.concordcache.hibernate.compat.SelectShape;
-import io.concordcache.hibernate.compat.StatementListener;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.SelectShape;
+import io.concordcache.hibernate.compat.statement.Mutation;
+import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Jta;
 import io.concordcache.hibernate.PostgresqlServer;
-import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.stress.Database;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.stress;
 
 import io.concordcache.hibernate.Stateless;
-import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import jakarta.persistence.PersistenceException;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.concordcache.spring.compat;
 
-import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;

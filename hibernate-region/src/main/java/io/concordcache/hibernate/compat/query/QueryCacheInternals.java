@@ -1,0 +1,92 @@
+package io.concordcache.hibernate.compat.query;
+
+import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
+import io.concordcache.raft.marshal.MarshalException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.hibernate.cache.spi.QueryKey;
+import org.hibernate.sql.results.jdbc.internal.CachedJdbcValuesMetadata;
+import org.hibernate.type.BasicType;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the keys and values of Hibernate's query cache, which have no accessors. */
+public final class QueryCacheInternals {
+    private static final ClassValue<Field[]> FIELDS = new ClassValue<>() {
+        @Override
+        protected Field[] computeValue(Class<?> type) {
+            return Members.fields(type)
+                    .filter(field -> !Coupling.QUERY_HASH.hasName(field.getName()))
+                    .sorted(Comparator.comparing(Field::getName))
+                    .peek(field -> field.setAccessible(true))
+                    .toArray(Field[]::new);
+        }
+    };
+
+    /**
+     * The column metadata that Hibernate caches ahead of a native query's rows.
+     *
+     * @param indexes the positions of a row's values; null in the versions that do not have them
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Columns(String[] names, BasicType<?>[] types, int @Nullable [] indexes) {
+        /** Returns null if the item of a result is no column metadata. */
+        public static @Nullable Columns of(@Nullable Object item) {
+            return item instanceof CachedJdbcValuesMetadata
+                    ? new Columns(
+                            (String[]) Coupling.COLUMN_NAMES.get(item),
+                            (BasicType<?>[]) Coupling.COLUMN_TYPES.get(item),
+                            Coupling.COLUMN_INDEXES.exists() ? (int[]) Coupling.COLUMN_INDEXES.getOrNull(item) : null)
+                    : null;
+        }
+
+        public Object toItem() {
+            Constructor<?> constructor = (Constructor<?>) Coupling.NEW_COLUMNS.member();
+            try {
+                return indexes == null
+                        ? constructor.newInstance(names, types)
+                        : constructor.newInstance(names, types, indexes);
+            } catch (ReflectiveOperationException e) {
+                throw new MarshalException(
+                        "cannot create the column metadata of a native query in this version of Hibernate", e);
+            }
+        }
+    }
+
+    private QueryCacheInternals() {}
+
+    /** Passes all state of a key in a fixed order, except for hash codes, which differ between JVMs. */
+    public static void forEachPart(QueryKey key, Consumer<@Nullable Object> action) {
+        forEachField(key, action);
+    }
+
+    private static void forEachField(Object owner, Consumer<@Nullable Object> action) {
+        for (Field field : FIELDS.get(owner.getClass())) {
+            Object value = Members.get(field, owner);
+            if (value instanceof QueryKey.ParameterBindingsMemento) {
+                forEachField(value, action);
+            } else if (value instanceof String[] names && Coupling.QUERY_FILTERS.hasName(field.getName())) {
+                String[] sorted = names.clone();
+                Arrays.sort(sorted);
+                action.accept(sorted);
+            } else {
+                action.accept(value);
+            }
+        }
+    }
+
+    /** Returns the items of a cached result, or null for other values. */
+    @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache
+    public static @Nullable List<Object> rows(Object value) {
+        return Coupling.RESULT_ROWS.isMemberOf(value) ? (List<Object>) Coupling.RESULT_ROWS.get(value) : null;
+    }
+
+    /** Returns the caching timestamp of the transaction that loaded a result. */
+    public static long timestamp(Object result) {
+        return (Long) Coupling.RESULT_TIMESTAMP.get(result);
+    }
+}

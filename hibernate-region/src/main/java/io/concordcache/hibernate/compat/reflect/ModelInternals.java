@@ -1,0 +1,97 @@
+package io.concordcache.hibernate.compat.reflect;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.hibernate.generator.Generator;
+import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.mapping.Column;
+import org.hibernate.mapping.ForeignKey;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Table;
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
+import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
+import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.jspecify.annotations.Nullable;
+
+/** Answers questions about the mapping for which Hibernate has no stable SPI. */
+public final class ModelInternals {
+    private ModelInternals() {}
+
+    public static boolean isUpdatable(Property property) {
+        return (Boolean) Coupling.PROPERTY_IS_UPDATABLE.get(property);
+    }
+
+    public static Stream<ForeignKey> foreignKeys(Table table) {
+        Object keys = Coupling.FOREIGN_KEYS.get(table);
+        java.util.Collection<?> all = keys instanceof Map<?, ?> map ? map.values() : (java.util.Collection<?>) keys;
+        return all.stream().map(ForeignKey.class::cast);
+    }
+
+    /** Returns the index of the attribute with {@code @TenantId}, or -1. */
+    public static int tenantAttribute(EntityPersister entity) {
+        return Stream.of(generators(entity))
+                .map(TenantIdGeneration.class::isInstance)
+                .toList()
+                .indexOf(true);
+    }
+
+    private static Object[] generators(EntityPersister entity) {
+        return (Object[]) Coupling.GENERATORS.get(
+                Coupling.GENERATORS.isMemberOf(entity) ? entity : Coupling.ENTITY_METAMODEL.get(entity));
+    }
+
+    public static boolean isGeneratedOnlyByInserts(EntityPersister entity, String attribute) {
+        int index = Arrays.asList(entity.getPropertyNames()).indexOf(attribute);
+        return index >= 0 && generators(entity)[index] instanceof Generator generator && !generator.generatesOnUpdate();
+    }
+
+    public static boolean isBasic(ModelPart part) {
+        return part instanceof BasicAttributeMapping;
+    }
+
+    public static boolean isToOne(@Nullable ModelPart part) {
+        return part instanceof ToOneAttributeMapping;
+    }
+
+    /** Returns whether the part is an entity that is a collection's element or key. */
+    public static boolean isEntityInCollection(@Nullable ModelPart part) {
+        return part instanceof EntityCollectionPart;
+    }
+
+    /** Returns whether the part is a one-to-one association without a column of its own. */
+    public static boolean isOneToOne(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne
+                && toOne.getCardinality() == ToOneAttributeMapping.Cardinality.ONE_TO_ONE;
+    }
+
+    public static boolean refersToPrimaryKey(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne && toOne.getReferencedPropertyName() == null;
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    public static boolean isKeyedByOwnerId(CollectionPersister collection) {
+        return collection.getCollectionType().useLHSPrimaryKey();
+    }
+
+    /** Returns whether the entity's state may depend on the time at which a session reads. */
+    public static boolean mayHaveHistory(EntityPersister entity) {
+        return entity.isInherited()
+                || Coupling.AUXILIARY_MAPPING.getOrNull(entity) != null
+                || Stream.of(entity.getPropertyTypes())
+                        .anyMatch(type -> !(type instanceof BasicType) && !type.isCollectionType());
+    }
+
+    /** Returns the column that hides the removed rows of a {@code @Temporal} entity, or null. */
+    public static @Nullable String endOfValidityColumn(RootClass entity) {
+        return Coupling.AUXILIARY_COLUMN.exists()
+                        && Coupling.AUXILIARY_COLUMN.getOrNull(entity, "rowEnd") instanceof Column column
+                ? column.getName()
+                : null;
+    }
+}

@@ -1,0 +1,22 @@
+package io.concordcache.hibernate.compat.statement;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.hibernate.engine.jdbc.mutation.ParameterUsage;
+import org.hibernate.engine.jdbc.mutation.spi.Binding;
+import org.hibernate.engine.jdbc.mutation.spi.BindingGroup;
+import org.jspecify.annotations.Nullable;
+
+/** The JDBC parameters of a statement, by column as Hibernate names it. */
+public record BoundValues(Map<String, @Nullable Object> assigned, Map<String, @Nullable Object> restrictions) {
+    public static BoundValues of(@Nullable BindingGroup group) {
+        BoundValues values = new BoundValues(new HashMap<>(), new HashMap<>());
+        if (group != null) {
+            for (Binding binding : group.getBindings()) {
+                (binding.getValueDescriptor().getUsage() == ParameterUsage.SET ? values.assigned : values.restrictions)
+                        .put(binding.getColumnName(), binding.getValue());
+            }
+        }
+        return values;
+    }
+}
