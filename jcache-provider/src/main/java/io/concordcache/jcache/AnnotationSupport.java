@@ -33,22 +33,22 @@ public final class AnnotationSupport {
     private enum MethodResults {}
 
     private final ConcordCache<Object, Object> cache;
-    private final CacheComponents<Object, Object> open;
+    private final CacheComponents<Object, Object> components;
 
     @SuppressWarnings("unchecked") // the cache checks its keys and values
     public AnnotationSupport(ConcordCache<?, ?> cache) {
         this.cache = cache.unwrap(ConcordCache.class);
-        this.open = this.cache.open();
+        this.components = this.cache.components();
     }
 
     public EntryCodec<Object, Object> codec() {
-        return open.binding;
+        return components.codec;
     }
 
     /** Like {@link EntryCodec#copyKey}; returns the key itself unless the cache is open. */
     public static Object copyKey(ConcordCacheManager manager, String cacheName, Object key) {
         CacheComponents<?, ?> cache = manager.openCache(cacheName);
-        return cache == null ? key : cache.binding.copyKey(key);
+        return cache == null ? key : cache.codec.copyKey(key);
     }
 
     private ConcordCacheManager manager() {
@@ -69,11 +69,11 @@ public final class AnnotationSupport {
 
     /** Returns the keys whose values match. Does not count as an access. */
     public List<Bytes> keysWithValue(List<Bytes> keys, Predicate<Object> matches) {
-        List<@Nullable Entry> entries = open.client.getAll(keys);
+        List<@Nullable Entry> entries = components.client.getAll(keys);
         List<Bytes> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);
-            Object value = entry == null ? null : open.binding.readValue(entry.value());
+            Object value = entry == null ? null : components.codec.readValue(entry.value());
             if (value != null && matches.test(value)) {
                 found.add(keys.get(i));
             }
@@ -89,7 +89,8 @@ public final class AnnotationSupport {
     /** Returns whether the value can be serialized, and is not too large. Does not block. */
     public boolean accepts(Object value) {
         try {
-            return open.binding.value(value).length() <= manager().settings().maxValueBytes();
+            return components.codec.value(value).length()
+                    <= manager().settings().maxValueBytes();
         } catch (CacheRejectedException e) {
             return false;
         }
@@ -97,7 +98,8 @@ public final class AnnotationSupport {
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */
     public long stampAt(@Nullable LoadMark mark, Duration age) {
-        return open.client.backdated(mark == null ? open.client.loadStamp() : open.explicitLoads.stampAt(mark), age);
+        return components.client.backdated(
+                mark == null ? components.client.loadStamp() : components.explicitLoads.stampAt(mark), age);
     }
 
     /** Returns the mark of an earlier {@link System#nanoTime}. */
@@ -106,19 +108,19 @@ public final class AnnotationSupport {
     }
 
     public Load<Object> beginLoadAt(Object key, long stamp) {
-        return open.explicitLoads.beginLoadAt(key, stamp);
+        return components.explicitLoads.beginLoadAt(key, stamp);
     }
 
     /** Like {@link #beginLoadAt}, but the load does not call the cache writer. */
     public Load<Object> beginReadThroughAt(Object key, long stamp) {
-        open.checkOpen();
-        Bytes keyBytes = open.binding.key(key);
+        components.checkOpen();
+        Bytes keyBytes = components.codec.key(key);
         return new Load<>(
                 value -> {
-                    Bytes valueBytes = open.binding.value(value);
-                    return () -> cache.storeLoaded(key, () -> open.loads.store(keyBytes, valueBytes, stamp));
+                    Bytes valueBytes = components.codec.value(value);
+                    return () -> cache.storeLoaded(key, () -> components.loads.store(keyBytes, valueBytes, stamp));
                 },
-                () -> open.client.isAbsentSince(keyBytes, stamp));
+                () -> components.client.isAbsentSince(keyBytes, stamp));
     }
 
     /** Like {@link ConcordCache#get(Object, Function)}, but never runs this loader in the background. */
@@ -130,7 +132,7 @@ public final class AnnotationSupport {
     public @Nullable Object getOrLoad(Object key, @Nullable Duration readTimeout, Supplier<@Nullable Object> loader) {
         ReadDeadline deadline = manager().readDeadline(readTimeout);
         return cache.<@Nullable Object>traced(
-                "get", () -> cache.getOrLoad(key, open.refreshByLoader, deadline, missed -> loader.get()));
+                "get", () -> cache.getOrLoad(key, components.refreshByLoader, deadline, missed -> loader.get()));
     }
 
     /**
@@ -149,16 +151,16 @@ public final class AnnotationSupport {
 
     /** Returns whether the cache has refresh-ahead, but no loader for it. */
     public boolean needsRefreshes() {
-        return open.refresher != null && open.refreshByLoader == null;
+        return components.refresher != null && components.refreshByLoader == null;
     }
 
     /** See {@link Refresher#claim}. */
     public Refresher<Object, Object>.@Nullable Claim claimRefresh(Object key) {
         try {
-            Entry entry = needsRefreshes() ? open.reads.peek(key) : null;
-            return entry == null || open.refresher == null || !open.refresher.isDue(entry.version())
+            Entry entry = needsRefreshes() ? components.reads.peek(key) : null;
+            return entry == null || components.refresher == null || !components.refresher.isDue(entry.version())
                     ? null
-                    : open.refresher.claim(open.binding.key(key), entry.version());
+                    : components.refresher.claim(components.codec.key(key), entry.version());
         } catch (CacheException | IllegalStateException e) {
             return null; // the hit is valid without a refresh
         }
@@ -169,33 +171,33 @@ public final class AnnotationSupport {
     }
 
     public LoadObserver loadObserver() {
-        return open.client.loadObserver();
+        return components.client.loadObserver();
     }
 
     public long refusedLoads() {
-        return open.client.loads().refused();
+        return components.client.loads().refused();
     }
 
     public long ttlMillis() {
-        return open.updates.ttlMillis();
+        return components.updates.ttlMillis();
     }
 
     public boolean writesThrough() {
-        return open.writes.writesThrough();
+        return components.writes.writesThrough();
     }
 
     public void callWriter(Object key, Object value) {
-        open.writes.writeThrough(key, value);
+        components.writes.writeThrough(key, value);
     }
 
     /** Counts a hit on a value that only its transaction has. */
     public void recordHit() {
-        open.statistics.read(1, 0, open.statistics.start());
+        components.statistics.read(1, 0, components.statistics.start());
     }
 
     public CacheUpdate beginUpdate(long began) {
-        open.checkOpen();
-        return open.updates.begin(began);
+        components.checkOpen();
+        return components.updates.begin(began);
     }
 
     /** See {@link CacheUpdate#remove}. */
@@ -205,12 +207,12 @@ public final class AnnotationSupport {
         } else {
             cache.checkOpen(key);
         }
-        long started = open.statistics.start();
+        long started = components.statistics.start();
         int removed = cache.traced(
                 key == null ? "removeAll" : "remove",
-                () -> open.events.awaitingListeners(
-                        key, () -> update.remove(key == null ? null : open.binding.key(key))));
-        open.statistics.removed(removed, started);
+                () -> components.events.awaitingListeners(
+                        key, () -> update.remove(key == null ? null : components.codec.key(key))));
+        components.statistics.removed(removed, started);
         if (key == null) {
             notifyOfClear();
         }
@@ -220,10 +222,10 @@ public final class AnnotationSupport {
     /** See {@link CacheUpdate#removeSelected}. */
     public void removeSelected(CacheUpdate update, UnaryOperator<List<Bytes>> selection) {
         cache.checkOpen();
-        long started = open.statistics.start();
+        long started = components.statistics.start();
         int removed = cache.traced(
-                "removeAll", () -> open.events.awaitingListeners(null, () -> update.removeSelected(selection)));
-        open.statistics.removed(removed, started);
+                "removeAll", () -> components.events.awaitingListeners(null, () -> update.removeSelected(selection)));
+        components.statistics.removed(removed, started);
     }
 
     /** See {@link ClearListeners}. No soft lock covers what they clear, so a transaction repeats this at its end. */
@@ -234,10 +236,10 @@ public final class AnnotationSupport {
     /** See {@link CacheUpdate#end}. */
     public void end(
             CacheUpdate update, Map<Bytes, CacheUpdate.Fill> fills, Consumer<CacheRejectedException> onRejection) {
-        long started = open.statistics.start();
+        long started = components.statistics.start();
         int stored = cache.traced(
                 fills.isEmpty() ? "remove" : "put",
-                () -> open.events.awaitingListeners(null, () -> update.end(fills, onRejection)));
-        open.statistics.put(stored, started);
+                () -> components.events.awaitingListeners(null, () -> update.end(fills, onRejection)));
+        components.statistics.put(stored, started);
     }
 }

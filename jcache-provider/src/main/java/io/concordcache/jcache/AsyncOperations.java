@@ -54,13 +54,13 @@ final class AsyncOperations<K, V> {
     /** Returns the bytes of a key; null if the store must be asked for them, or deferred invalidations must be sent first. */
     private @Nullable Bytes keyForAttempt(K key) {
         cache.checkOpen();
-        return deferred.hasPending() ? null : cache.binding.keyIfKnown(key);
+        return deferred.hasPending() ? null : cache.codec.keyIfKnown(key);
     }
 
     CompletableFuture<@Nullable V> get(K key) {
         return this.<@Nullable V>run("get", call -> {
-            Bytes id = cache.binding.canonicalKey(key);
-            K copy = cache.binding.copyKey(key);
+            Bytes id = cache.codec.canonicalKey(key);
+            K copy = cache.codec.copyKey(key);
             return call.<@Nullable V>read(id, () -> read(call, copy));
         });
     }
@@ -85,9 +85,9 @@ final class AsyncOperations<K, V> {
 
     CompletableFuture<Void> put(K key, V value) {
         return run("put", call -> {
-            Bytes id = cache.binding.canonicalKey(key);
-            Bytes stored = cache.binding.value(value);
-            K copy = cache.binding.copyKey(key);
+            Bytes id = cache.codec.canonicalKey(key);
+            Bytes stored = cache.codec.value(value);
+            K copy = cache.codec.copyKey(key);
             Supplier<V> atCall = retain(value, stored);
             return call.write(id, stored.length(), () -> {
                 long started = cache.statistics.start();
@@ -100,18 +100,18 @@ final class AsyncOperations<K, V> {
     /** Returns the value as it is now, for the blocking path. Only a writer needs more of it than its bytes. */
     private Supplier<V> retain(V value, Bytes stored) {
         if (cache.writes.writesThrough()) {
-            V copy = cache.binding.copyValue(value);
+            V copy = cache.codec.copyValue(value);
             return () -> copy;
         }
         return () -> EntryCodec.isImmutable(value)
                 ? value
-                : Objects.requireNonNullElse(cache.binding.readValue(stored), value);
+                : Objects.requireNonNullElse(cache.codec.readValue(stored), value);
     }
 
     CompletableFuture<Boolean> remove(K key) {
         return run("remove", call -> {
-            Bytes id = cache.binding.canonicalKey(key);
-            K copy = cache.binding.copyKey(key);
+            Bytes id = cache.codec.canonicalKey(key);
+            K copy = cache.codec.copyKey(key);
             return call.write(id, 0, () -> {
                 long started = cache.statistics.start();
                 return write(call, copy, null, () -> cache.writes.remove(copy, Returning.NOTHING))
@@ -148,7 +148,7 @@ final class AsyncOperations<K, V> {
     @SuppressWarnings("FutureReturnValueIgnored") // as above
     private CompletableFuture<@Nullable V> load(Call call, K key) {
         return call.load(
-                        cache.binding.canonicalKey(key),
+                        cache.codec.canonicalKey(key),
                         () -> this.<@Nullable V>withListeners(call, key, () -> cache.loads.readThrough(key)))
                 .thenCompose(result -> result);
     }
@@ -172,7 +172,7 @@ final class AsyncOperations<K, V> {
                 .run(
                         call -> call.afterWrites(
                                 () -> keys.stream()
-                                        .map(cache.binding::canonicalKey)
+                                        .map(cache.codec::canonicalKey)
                                         .toList(),
                                 KEY_BYTES * keys.size(),
                                 () -> call.withCallbacks(() -> cache.events.awaitingListeners(null, () -> {

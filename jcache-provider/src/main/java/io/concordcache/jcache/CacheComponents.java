@@ -48,7 +48,7 @@ final class CacheComponents<K, V> {
 
     final ConcordCache<K, V> facade;
     final CacheClient client;
-    final EntryCodec<K, V> binding;
+    final EntryCodec<K, V> codec;
     final ReadPath<K, V> reads;
     final LoadPath<K, V> loads;
 
@@ -108,29 +108,28 @@ final class CacheComponents<K, V> {
                 ? null
                 : new NearBounds(nearEntries, settings.near().maxStaleness());
         client = new CacheClient(store, cacheId, name, readLevel, nearBounds, this::closeSoon);
-        binding = MarshallerSelector.binding(name, configuration, manager).of(client);
-        binding.applyDefinition(info.definition());
+        codec = MarshallerSelector.codec(name, configuration, manager).of(client);
+        codec.applyDefinition(info.definition());
         isPartitioned = info.definition().isPartitioned();
         near = nearBounds == null
                 ? null
                 : new NearCache<>(
-                        binding,
+                        codec,
                         statistics,
                         nearBounds.maxDecoded(info.definition()),
                         store.memory().nearCaches());
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
         access = new AccessExpiry(client, expiry, manager.executor());
-        reads = new ReadPath<>(client, binding, access, loaderAndWriter, locks, near);
-        loads = new LoadPath<>(client, binding, expiry, loaderAndWriter, locks, reads);
+        reads = new ReadPath<>(client, codec, access, loaderAndWriter, locks, near);
+        loads = new LoadPath<>(client, codec, expiry, loaderAndWriter, locks, reads);
         Duration refreshAfter = configuration.refreshAfter().orElse(settings.refreshAfter());
-        refresher = refreshAfter.isZero()
-                ? null
-                : new Refresher<>(client, binding, expiry, refreshAfter, manager.executor());
+        refresher =
+                refreshAfter.isZero() ? null : new Refresher<>(client, codec, expiry, refreshAfter, manager.executor());
         refreshByLoader = refresher == null || !reads.mayLoad() ? null : refresher.with(loaderAndWriter);
-        writes = new WritePath<>(client, binding, expiry, loaderAndWriter, locks, reads);
+        writes = new WritePath<>(client, codec, expiry, loaderAndWriter, locks, reads);
         updates = new UpdatePath(client, expiry);
-        processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
-        events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), store::followRecreation);
+        processors = new ProcessorPath<>(codec, expiry, loaderAndWriter, reads, writes);
+        events = new EventDispatcher<>(facade, store, cacheId, codec, manager.executor(), store::followRecreation);
         async = new AsyncOperations<>(this, manager.deferred(), manager.asyncThreads());
         registerAll(objects.listeners());
         statistics.enable(orElse(settings.statistics(), configuration.isStatisticsEnabled()));

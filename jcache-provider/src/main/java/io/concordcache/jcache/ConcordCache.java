@@ -70,8 +70,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     private final DeferredInvalidations deferred;
     private final String name;
 
-    private final CacheComponents<K, V> open;
-    private final EntryCodec<K, V> binding;
+    private final CacheComponents<K, V> components;
+    private final EntryCodec<K, V> codec;
     private final ReadPath<K, V> reads;
     private final WritePath<K, V> writes;
     private final EventDispatcher<K, V> events;
@@ -85,12 +85,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         this.manager = manager;
         this.deferred = manager.deferred();
         this.name = info.definition().name();
-        open = new CacheComponents<>(this, manager, info, configuration, objects);
-        binding = open.binding;
-        reads = open.reads;
-        writes = open.writes;
-        events = open.events;
-        statistics = open.statistics;
+        components = new CacheComponents<>(this, manager, info, configuration, objects);
+        codec = components.codec;
+        reads = components.reads;
+        writes = components.writes;
+        events = components.events;
+        statistics = components.statistics;
     }
 
     /** Creates a cache without components, for {@link ForwardingCache}. */
@@ -99,8 +99,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         this.manager = manager;
         this.deferred = manager.deferred();
         this.name = name;
-        open = null;
-        binding = null;
+        components = null;
+        codec = null;
         reads = null;
         writes = null;
         events = null;
@@ -108,26 +108,26 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     }
 
     /** Returns the components behind this facade. */
-    final CacheComponents<K, V> open() {
-        return open;
+    final CacheComponents<K, V> components() {
+        return components;
     }
 
     /** Also flushes deferred invalidations, so it may block. */
     final void checkOpen() {
-        open.checkOpen();
+        components.checkOpen();
         deferred.flush(name);
     }
 
     /** As {@link #checkOpen()}, but invalidations that wait for another shard than the key's do not fail the call. */
     final void checkOpen(@Nullable K key) {
-        open.checkOpen();
+        components.checkOpen();
         if (deferred.hasPending()) {
             deferred.flush(name, Collections.singleton(key));
         }
     }
 
     private void checkOpenForAll(@Nullable Set<? extends K> keys) {
-        open.checkOpen();
+        components.checkOpen();
         if (keys != null) {
             deferred.flush(name, keys);
         }
@@ -152,11 +152,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         checkOpen(key);
         long started = statistics.start();
         V value = deadline == null
-                ? reads.find(key, level, open.refreshByLoader)
-                : reads.findWithin(deadline, key, level, open.refreshByLoader);
+                ? reads.find(key, level, components.refreshByLoader)
+                : reads.findWithin(deadline, key, level, components.refreshByLoader);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
-                ? events.<@Nullable V>awaitingListeners(key, () -> open.loads.readThrough(key))
+                ? events.<@Nullable V>awaitingListeners(key, () -> components.loads.readThrough(key))
                 : value;
     }
 
@@ -165,7 +165,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     V readNear(K key, @Nullable ReadLevel level) {
         checkOpen(key);
         long started = statistics.start();
-        V value = reads.near(key, level, open.refreshByLoader);
+        V value = reads.near(key, level, components.refreshByLoader);
         if (value != null) {
             statistics.read(1, 0, started);
         }
@@ -177,10 +177,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         checkOpenForAll(keys);
         Objects.requireNonNull(keys, "the set of keys is null");
         long started = statistics.start();
-        ReadPath.FoundAll<K, V> found = reads.getAll(keys, open.refreshByLoader);
+        ReadPath.FoundAll<K, V> found = reads.getAll(keys, components.refreshByLoader);
         recordReads(found.values().size(), found.missing().size(), started);
         if (reads.mayLoad() && !found.missing().isEmpty()) {
-            found.values().putAll(events.awaitingListeners(null, () -> open.loads.loadMissing(found.missing())));
+            found.values().putAll(events.awaitingListeners(null, () -> components.loads.loadMissing(found.missing())));
         }
         return found.values();
     }
@@ -194,7 +194,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     public void loadAll(
             Set<? extends K> keys, boolean replaceExistingValues, @Nullable CompletionListener completionListener) {
-        open.explicitLoads.loadAll(keys, replaceExistingValues, completionListener);
+        components.explicitLoads.loadAll(keys, replaceExistingValues, completionListener);
     }
 
     /** Runs a call, in a span if tracing is enabled. */
@@ -235,7 +235,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     private @Nullable V previousValue(WriteResult written) {
         Bytes before = written.before();
-        return before == null ? null : binding.readValue(before);
+        return before == null ? null : codec.readValue(before);
     }
 
     @Override
@@ -370,7 +370,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         Objects.requireNonNull(entryProcessor, "the entry processor is null");
         long started = statistics.start();
         ProcessorPath.Processed<T> processed =
-                events.awaitingListeners(key, () -> open.processors.invoke(key, entryProcessor, arguments));
+                events.awaitingListeners(key, () -> components.processors.invoke(key, entryProcessor, arguments));
         // Exclude the time spent in the processor and the loader.
         long own = started == 0 ? 0 : started + processed.nanos();
         recordReads(processed.existed() ? 1 : 0, processed.existed() ? 0 : 1, own);
@@ -417,9 +417,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     @Override
     public void deregisterCacheEntryListener(CacheEntryListenerConfiguration<K, V> listenerConfiguration) {
-        open.checkOpen();
+        components.checkOpen();
         Objects.requireNonNull(listenerConfiguration, "the listener configuration is null");
-        open.closeAll(events.deregister(listenerConfiguration).iterator());
+        components.closeAll(events.deregister(listenerConfiguration).iterator());
     }
 
     // Iterating
@@ -432,7 +432,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     public Iterator<Entry<K, V>> iterator() {
         checkOpen();
-        return new EntryIterator<>(open);
+        return new EntryIterator<>(components);
     }
 
     // Extensions
@@ -448,7 +448,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      *     for the same load
      */
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
-        return getOrLoad(key, open.refresher == null ? null : open.refresher.with(loader), null, loader);
+        return getOrLoad(key, components.refresher == null ? null : components.refresher.with(loader), null, loader);
     }
 
     final @Nullable V getOrLoad(
@@ -461,7 +461,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         long started = statistics.start();
         V value = deadline == null ? reads.find(key, null, hits) : reads.findWithin(deadline, key, null, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
-        return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
+        return value != null
+                ? value
+                : events.<@Nullable V>awaitingListeners(key, () -> components.loads.load(key, loader));
     }
 
     /**
@@ -480,7 +482,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * @throws IllegalArgumentException if {@code sourceAge} is negative
      */
     public Load<V> beginLoad(K key, Duration sourceAge) {
-        return open.explicitLoads.beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
+        return components.explicitLoads.beginLoadAt(
+                key, components.client.backdated(components.client.loadStamp(), sourceAge));
     }
 
     /**
@@ -488,7 +491,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * key was written since. The mark may predate the cache.
      */
     public Load<V> beginLoadSince(K key, LoadMark mark) {
-        return open.explicitLoads.beginLoadAt(key, open.explicitLoads.stampAt(mark));
+        return components.explicitLoads.beginLoadAt(key, components.explicitLoads.stampAt(mark));
     }
 
     /**
@@ -499,7 +502,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      */
     public Load<V> beginReload(K key, Duration sourceAge) {
         checkOpen(key);
-        return open.explicitLoads.beginReload(key, sourceAge);
+        return components.explicitLoads.beginReload(key, sourceAge);
     }
 
     /** Counts as a put. */
@@ -553,7 +556,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     /** Returns the load statistics of this cache instance. Does not block. */
     public LoadStatistics loadStatistics() {
-        LoadCounters loads = open.client.loads();
+        LoadCounters loads = components.client.loads();
         return new LoadStatistics(loads.refused(), loads.refreshes(), loads.refreshFailures());
     }
 
@@ -604,7 +607,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         return Optional.of(
                 entry.expiresAtMillis() == Expiry.NEVER
                         ? ETERNAL
-                        : Duration.ofMillis(Math.max(0, entry.expiresAtMillis() - open.client.nowMillis())));
+                        : Duration.ofMillis(Math.max(0, entry.expiresAtMillis() - components.client.nowMillis())));
     }
 
     /**
@@ -613,7 +616,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     public Optional<Versioned<V>> getVersioned(K key) {
         checkOpen(key);
         io.concordcache.raft.core.Entry entry = reads.peek(key);
-        V value = entry == null ? null : binding.readValue(entry.value());
+        V value = entry == null ? null : codec.readValue(entry.value());
         return entry == null || value == null ? Optional.empty() : Optional.of(new Versioned<>(value, entry.version()));
     }
 
@@ -622,7 +625,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * enabled; {@code entries} is always available, and approximate under concurrent use.
      */
     public NearCacheStatistics nearCacheStatistics() {
-        return open.nearCacheStatistics();
+        return components.nearCacheStatistics();
     }
 
     /**
@@ -643,7 +646,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * Like {@link #get(Object)}, but asynchronous as described for {@link #putAsync}. The stage completes with null if there is no value.
      */
     public CompletionStage<@Nullable V> getAsync(K key) {
-        return open.async.get(key);
+        return components.async.get(key);
     }
 
     /**
@@ -659,19 +662,19 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * @throws IllegalStateException if the cache is closed; the stage reports all other failures
      */
     public CompletionStage<Void> putAsync(K key, V value) {
-        return open.async.put(key, value);
+        return components.async.put(key, value);
     }
 
     /** Like {@link #remove(Object)}, but asynchronous as described for {@link #putAsync}. */
     public CompletionStage<Boolean> removeAsync(K key) {
-        return open.async.remove(key);
+        return components.async.remove(key);
     }
 
     // Managing
 
     @Override
     public <C extends Configuration<K, V>> C getConfiguration(Class<C> type) {
-        ConcordConfiguration<K, V> current = open.configuration();
+        ConcordConfiguration<K, V> current = components.configuration();
         if (type.isInstance(current)) {
             return type.cast(current);
         }
@@ -696,13 +699,13 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** Closes this cache instance; the entries remain in the store. */
     @Override
     public void close() {
-        open.async.awaitWrites(System.nanoTime());
-        open.close();
+        components.async.awaitWrites(System.nanoTime());
+        components.close();
     }
 
     @Override
     public boolean isClosed() {
-        return open.isClosed();
+        return components.isClosed();
     }
 
     @Override

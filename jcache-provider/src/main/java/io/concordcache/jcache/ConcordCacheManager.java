@@ -309,7 +309,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 } else {
                     expiringByCode.add(cacheName);
                 }
-                register(cache.open(), info);
+                register(cache.components(), info);
                 discovered.remove(cacheName);
                 factory.done();
                 return cache;
@@ -491,7 +491,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             }
             ConcordCache<?, ?> cache = instances.create(info);
             expiringByCode.remove(cacheName);
-            register(cache.open(), info);
+            register(cache.components(), info);
             return cache;
         }
     }

@@ -84,7 +84,7 @@ public final class DeferredInvalidations {
         try {
             return cache == null || key == null || !cache.isPartitioned
                     ? PendingInvalidations.ANY_SLOT
-                    : cache.binding.slotOf(key);
+                    : cache.codec.slotOf(key);
         } catch (RuntimeException e) {
             return PendingInvalidations.ANY_SLOT; // the cache cannot encode the key
         }

@@ -119,22 +119,22 @@ final class DefinitionPoller {
     }
 
     private void pollOnce() {
-        List<CacheComponents<?, ?>> open =
+        List<CacheComponents<?, ?>> openCaches =
                 new ArrayList<>(); // collected first: the response may lack caches opened later
         Map<Long, CacheDefinition> baselines;
         long began;
         synchronized (this) {
             applied = null;
             began = ++generation;
-            managers.forEach(manager -> open.addAll(manager.openCaches()));
+            managers.forEach(manager -> openCaches.addAll(manager.openCaches()));
             baselines = Map.copyOf(known);
         }
-        if (open.isEmpty()) {
+        if (openCaches.isEmpty()) {
             forgetClosed(baselines, Set.of(), id -> true);
             return;
         }
         long rollbacks = store.rollbacks();
-        Set<String> openNames = open.stream().map(CacheComponents::name).collect(Collectors.toSet());
+        Set<String> openNames = openCaches.stream().map(CacheComponents::name).collect(Collectors.toSet());
         Set<String> names = new HashSet<>(openNames);
         baselines.values().forEach(definition -> names.add(definition.name()));
         List<CacheInfo> all = store.caches(names);
@@ -142,7 +142,7 @@ final class DefinitionPoller {
         Map<String, CacheInfo> byName = new HashMap<>();
         all.forEach(info -> byName.put(info.definition().name(), info));
         forgetClosed(baselines, openNames, all.stream().map(CacheInfo::id).collect(Collectors.toSet())::contains);
-        for (CacheComponents<?, ?> cache : open) {
+        for (CacheComponents<?, ?> cache : openCaches) {
             CacheInfo named = byName.get(cache.name());
             CacheInfo listed = cache.matches(named) ? named : null;
             if (listed != null) {

@@ -73,7 +73,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     /** Returns null if the entry was written by another version of its class. */
     private Cache.@Nullable Entry<K, V> read(Read read) {
-        K key = cache.binding.findKey(read.key());
+        K key = cache.codec.findKey(read.key());
         if (key == null) {
             return null;
         }
@@ -82,7 +82,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             return new ConcordEntry<>(key, value);
         }
         Bytes bytes = read.entry().value();
-        return cache.binding.hasUndeclaredType(bytes) ? new UndeclaredEntry<>(key, bytes, cache.binding) : null;
+        return cache.codec.hasUndeclaredType(bytes) ? new UndeclaredEntry<>(key, bytes, cache.codec) : null;
     }
 
     private void readAhead() {
@@ -136,6 +136,6 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             throw new IllegalStateException("next() has not been called, or remove() has already been called");
         }
         last = null;
-        cache.facade.remove(cache.binding.readKey(key));
+        cache.facade.remove(cache.codec.readKey(key));
     }
 }

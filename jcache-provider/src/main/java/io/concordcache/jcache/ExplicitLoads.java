@@ -38,7 +38,7 @@ final class ExplicitLoads<K, V> {
         cache.checkOpen();
         Objects.requireNonNull(keys, "the set of keys is null");
         Set<K> copy = new HashSet<>();
-        keys.forEach(key -> copy.add(cache.binding.copyKey(Objects.requireNonNull(key, "a key is null"))));
+        keys.forEach(key -> copy.add(cache.codec.copyKey(Objects.requireNonNull(key, "a key is null"))));
         Runnable load = replaceExistingValues ? () -> cache.loads.reload(copy) : () -> cache.loads.loadAbsent(copy);
         cache.async.loadAll(copy, load, failure -> report(failure, completionListener));
     }
@@ -74,21 +74,21 @@ final class ExplicitLoads<K, V> {
 
     Load<V> beginLoadAt(K key, long stamp) {
         cache.checkOpen();
-        Bytes bytes = cache.binding.key(key);
+        Bytes bytes = cache.codec.key(key);
         return load(key, bytes, stamp, value -> cache.loads.store(bytes, value, stamp));
     }
 
     Load<V> beginReload(K key, Duration sourceAge) {
-        Bytes bytes = cache.binding.key(key);
+        Bytes bytes = cache.codec.key(key);
         long stamp = cache.client.backdated(cache.client.fenceLoads(List.of(bytes)), sourceAge);
         return load(key, bytes, stamp, value -> cache.loads.replace(Map.of(bytes, value), stamp) > 0);
     }
 
     private Load<V> load(K given, Bytes bytes, long stamp, Predicate<Bytes> withoutWriter) {
-        K key = cache.writes.writesThrough() ? cache.binding.copyKey(given) : given; // otherwise the bytes are stored
+        K key = cache.writes.writesThrough() ? cache.codec.copyKey(given) : given; // otherwise the bytes are stored
         return new Load<>(
                 value -> {
-                    Bytes stored = cache.binding.value(value);
+                    Bytes stored = cache.codec.value(value);
                     return () -> cache.facade.storeLoaded(
                             key,
                             () -> cache.writes.writesThrough()

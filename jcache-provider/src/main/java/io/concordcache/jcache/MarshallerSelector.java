@@ -31,7 +31,7 @@ final class MarshallerSelector {
     private MarshallerSelector() {}
 
     /** @throws CacheException if a library that the settings need is missing */
-    static <K, V> EntryCodec<K, V> binding(
+    static <K, V> EntryCodec<K, V> codec(
             String cacheName, ConcordConfiguration<K, V> configuration, ConcordCacheManager manager) {
         ConcordSettings settings = manager.settings();
         CacheSettings cacheSettings = settings.cacheSettings(cacheName);

@@ -64,8 +64,8 @@ class AsyncCallsTest extends RolesFixture {
     void callsForOneKeyApplyInCallOrder(StoreRole role) {
         open(role, types().statistics(true));
         callInOrder(here, 100).run();
-        assertThat(here.open().statistics.hits()).isEqualTo(100);
-        assertThat(here.open().statistics.misses()).isEqualTo(100);
+        assertThat(here.components().statistics.hits()).isEqualTo(100);
+        assertThat(here.components().statistics.misses()).isEqualTo(100);
 
         open(role, readAndWriteThrough());
         callInOrder(here, 50).run();
@@ -82,8 +82,8 @@ class AsyncCallsTest extends RolesFixture {
     @Test
     void aWriteKeepsItsTurnWhileItsKeyIsLocked() {
         open(StoreRole.CLIENT, types());
-        var client = there.open().client;
-        var key = there.open().binding.key("key0");
+        var client = there.components().client;
+        var key = there.components().codec.key("key0");
         long token = client.execute(new Command.LockKey(client.cacheId(), key, 60_000))
                 .afterVersion();
         Runnable check = callInOrder(here, 1);
@@ -191,11 +191,11 @@ class AsyncCallsTest extends RolesFixture {
         Gate gate = new Gate();
         database.afterRead.set(gate);
         var waiting = burst(100, i -> here.getAsync("k"));
-        await().until(() -> here.open().statistics.misses() == 100 && database.afterRead.get() != gate);
+        await().until(() -> here.components().statistics.misses() == 100 && database.afterRead.get() != gate);
 
         try {
             assertThat(here.getAsync("other"))
-                    .succeedsWithin(here.open().client.store().operationTimeout())
+                    .succeedsWithin(here.components().client.store().operationTimeout())
                     .isEqualTo(2);
         } finally {
             gate.release();

@@ -123,7 +123,7 @@ class PartitionedCacheTest {
     private Set<String> keysOn(String shard) {
         SlotSet slots = slotsOf(shard, here.getName());
         Set<String> keys = KEYS.stream()
-                .filter(key -> slots.contains(here.open().binding.slotOf(key)))
+                .filter(key -> slots.contains(here.components().codec.slotOf(key)))
                 .collect(Collectors.toSet());
         assertThat(keys).as("keys on %s", shard).isNotEmpty();
         return keys;
@@ -393,7 +393,7 @@ class PartitionedCacheTest {
             await().until(first.store()::isDegraded);
             for (String part : KEYS) {
                 List<String> key = new ArrayList<>(List.of(part, part)); // has several legacy encodings
-                if (!downSlots.contains(first.openCache("composite").binding.slotOf(key))) {
+                if (!downSlots.contains(first.openCache("composite").codec.slotOf(key))) {
                     composite.put(key, 1);
                 }
             }

@@ -266,10 +266,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public final boolean sample(SharedSessionContractImplementor session, RegionKey key) {
-        return sampler != null && sampler.isDue() && sampler.sample(session, placeOf(key), role, key);
+        return sampler != null && sampler.isDue() && sampler.sample(session, hitOf(key), role, key);
     }
 
-    private HitSampler.Hit placeOf(RegionKey key) {
+    private HitSampler.Hit hitOf(RegionKey key) {
         return new HitSampler.Hit(region, counters, key.bytes(), tag.get());
     }
 
@@ -367,7 +367,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Compares a load with a sampled hit, if there is one. Returns false if the load must not be stored. */
     private boolean verify(SharedSessionContractImplementor session, RegionKey key, @Nullable Object value) {
-        return sampler == null || sampler.onLoad(session, placeOf(key), role, key, value);
+        return sampler == null || sampler.onLoad(session, hitOf(key), role, key, value);
     }
 
     /** @param value null if it is not trusted */

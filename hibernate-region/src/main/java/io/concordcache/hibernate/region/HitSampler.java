@@ -28,8 +28,7 @@ public interface HitSampler {
      *
      * @param value null if it is not trusted
      */
-    boolean onLoad(
-            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value);
+    boolean onLoad(SharedSessionContractImplementor session, Hit hit, Role role, RegionKey key, @Nullable Object value);
 
     /** The same for the result of the running query. */
     boolean onResultLoad(SharedSessionContractImplementor session, Object result);

@@ -41,23 +41,23 @@ final class LockedEntries {
     private boolean acceptsFills = true;
 
     /** Returns whether the key is new. */
-    boolean add(LockTarget place) {
-        refreshed.remove(place);
-        flushed.remove(place);
-        return fills.putIfAbsent(place, Optional.empty()) == null;
+    boolean add(LockTarget target) {
+        refreshed.remove(target);
+        flushed.remove(target);
+        return fills.putIfAbsent(target, Optional.empty()) == null;
     }
 
-    void remove(LockTarget place) {
-        fills.remove(place);
+    void remove(LockTarget target) {
+        fills.remove(target);
     }
 
     void removeAll(Set<RoleHandle> roles) {
-        fills.keySet().removeIf(place -> roles.contains(place.role()));
+        fills.keySet().removeIf(target -> roles.contains(target.role()));
         versions.keySet().retainAll(fills.keySet());
     }
 
-    boolean contains(LockTarget place) {
-        return fills.containsKey(place);
+    boolean contains(LockTarget target) {
+        return fills.containsKey(target);
     }
 
     boolean isEmpty() {
@@ -69,30 +69,30 @@ final class LockedEntries {
     }
 
     /** Replaces the state of a locked key, and returns whether there is one now. */
-    boolean fill(LockTarget place, @Nullable Bytes value) {
-        Bytes last = acceptsFills ? refreshed.getOrDefault(place, value) : null;
-        return fills.replace(place, Optional.ofNullable(last)) != null && last != null;
+    boolean fill(LockTarget target, @Nullable Bytes value) {
+        Bytes last = acceptsFills ? refreshed.getOrDefault(target, value) : null;
+        return fills.replace(target, Optional.ofNullable(last)) != null && last != null;
     }
 
-    void recordRefresh(LockTarget place, Bytes value) {
-        if (contains(place)) {
-            refreshed.put(place, value);
+    void recordRefresh(LockTarget target, Bytes value) {
+        if (contains(target)) {
+            refreshed.put(target, value);
         }
     }
 
-    void recordFlush(LockTarget place, Bytes value) {
-        if (contains(place)) {
-            flushed.put(place, value);
+    void recordFlush(LockTarget target, Bytes value) {
+        if (contains(target)) {
+            flushed.put(target, value);
         }
     }
 
-    boolean wasFlushed(LockTarget place, Bytes value) {
-        return Objects.equals(value, flushed.get(place));
+    boolean wasFlushed(LockTarget target, Bytes value) {
+        return Objects.equals(value, flushed.get(target));
     }
 
-    void recordVersion(LockTarget place, long rowVersion) {
-        if (versions.size() < MAX_VERSIONS || versions.containsKey(place)) {
-            versions.put(place, rowVersion);
+    void recordVersion(LockTarget target, long rowVersion) {
+        if (versions.size() < MAX_VERSIONS || versions.containsKey(target)) {
+            versions.put(target, rowVersion);
         }
     }
 
@@ -104,7 +104,7 @@ final class LockedEntries {
     void stopFilling() {
         if (acceptsFills) {
             acceptsFills = false;
-            fills.replaceAll((place, value) -> Optional.empty());
+            fills.replaceAll((target, value) -> Optional.empty());
             refreshed.clear();
             flushed.clear();
         }
@@ -121,11 +121,12 @@ final class LockedEntries {
     List<LockClient.WrittenValue> writtenValues() {
         List<LockClient.WrittenValue> written = new ArrayList<>();
         fills.entrySet().stream().skip(discarded).forEach(each -> {
-            LockTarget place = each.getKey();
-            if (place.region().isOpen() && !withoutFills.contains(place.role())) {
+            LockTarget target = each.getKey();
+            if (target.region().isOpen() && !withoutFills.contains(target.role())) {
                 each.getValue()
                         .ifPresent(value -> written.add(new LockClient.WrittenValue(
-                                place.region(), new Command.Fill(place.region().slot(place.key()), value))));
+                                target.region(),
+                                new Command.Fill(target.region().slot(target.key()), value))));
             }
         });
         return written;
@@ -133,10 +134,10 @@ final class LockedEntries {
 
     Map<Slot, Long> writtenVersions() {
         Map<Slot, Long> written = new LinkedHashMap<>();
-        fills.keySet().stream().skip(discarded).forEach(place -> {
-            Long version = versions.get(place);
-            if (version != null && place.region().isOpen()) {
-                written.put(place.region().slot(place.key()), version);
+        fills.keySet().stream().skip(discarded).forEach(target -> {
+            Long version = versions.get(target);
+            if (version != null && target.region().isOpen()) {
+                written.put(target.region().slot(target.key()), version);
             }
         });
         return written;

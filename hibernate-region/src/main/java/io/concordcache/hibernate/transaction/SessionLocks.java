@@ -188,9 +188,9 @@ public final class SessionLocks {
     }
 
     private LockRequest allLocks() {
-        List<LockTarget> places = new ArrayList<>(items.keys());
-        places.addAll(spaces);
-        return new LockRequest(places, roles.asMap(), conditional.checks());
+        List<LockTarget> targets = new ArrayList<>(items.keys());
+        targets.addAll(spaces);
+        return new LockRequest(targets, roles.asMap(), conditional.checks());
     }
 
     /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */
@@ -369,17 +369,17 @@ public final class SessionLocks {
             }
             return;
         }
-        LockTarget place = new LockTarget(role, key);
+        LockTarget target = new LockTarget(role, key);
         precautions.onLock();
         transaction.get().addWriter(this);
-        boolean isNew = !isEscalated(role) && items.add(place);
+        boolean isNew = !isEscalated(role) && items.add(target);
         if (isNew && connection.get().isExposed() && !isFlushingForCommit()) {
             discardFillsSoFar();
         }
         if (isNew) {
-            requestKey(place);
+            requestKey(target);
         } else {
-            lock.outbox().onRepeatedKey(place);
+            lock.outbox().onRepeatedKey(target);
         }
         limitSize();
     }
@@ -455,52 +455,52 @@ public final class SessionLocks {
      * is reported only once stays locked until the lock expires.
      */
     public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
-        LockTarget place = LockTarget.ofSpace(timestamps, space);
-        if (reportedSpaces.contains(place)) {
-            finishChange(place);
+        LockTarget target = LockTarget.ofSpace(timestamps, space);
+        if (reportedSpaces.contains(target)) {
+            finishChange(target);
             return;
         }
         if (timing == LockTiming.COMMITTING && !session.isTransactionInProgress()) {
             return; // the second call for a child session's change, which that session has locked
         }
         lockSpace(timestamps, space);
-        reportedSpaces.add(place);
+        reportedSpaces.add(target);
         if (timing == LockTiming.PER_CHANGE) {
-            unfinished.add(place);
+            unfinished.add(target);
         }
     }
 
     public void lockSpace(RegionHandle timestamps, Bytes space) {
-        LockTarget place = LockTarget.ofSpace(timestamps, space);
+        LockTarget target = LockTarget.ofSpace(timestamps, space);
         precautions.onLock();
         recordWrite();
-        if (spaces.add(place)) {
-            requestKey(place);
+        if (spaces.add(target)) {
+            requestKey(target);
         }
     }
 
-    private void requestKey(LockTarget place) {
+    private void requestKey(LockTarget target) {
         if (timing == LockTiming.DEFERRED) {
-            lock.defer(place);
-            connection.get().view().onFlush(place);
+            lock.defer(target);
+            connection.get().view().onFlush(target);
             return;
         }
         if (collected != null) {
-            collected.keys().add(place);
+            collected.keys().add(target);
             return;
         }
         try {
-            lock.acquireOrPostpone(new LockRequest(List.of(place), Map.of(), List.of()));
+            lock.acquireOrPostpone(new LockRequest(List.of(target), Map.of(), List.of()));
         } catch (CacheException e) {
             revert(() -> {
-                items.remove(place);
-                spaces.remove(place);
+                items.remove(target);
+                spaces.remove(target);
             });
             throw e;
         }
         registerForCompletion();
         if (timing == LockTiming.PER_CHANGE) {
-            unfinished.add(place);
+            unfinished.add(target);
         }
     }
 
@@ -517,13 +517,13 @@ public final class SessionLocks {
      * Hibernate also reports a child session's writes to its parent.
      */
     public boolean fill(RoleHandle role, Bytes key, @Nullable Bytes value) {
-        LockTarget place = new LockTarget(role, key);
-        if (!items.contains(place)) {
-            SessionLocks holder = transaction.get().findWriter(each -> each.items.contains(place));
+        LockTarget target = new LockTarget(role, key);
+        if (!items.contains(target)) {
+            SessionLocks holder = transaction.get().findWriter(each -> each.items.contains(target));
             return holder != null && holder.fill(role, key, value);
         }
-        boolean isFilled = items.fill(place, value);
-        finishChange(place);
+        boolean isFilled = items.fill(target, value);
+        finishChange(target);
         return isFilled;
     }
 
@@ -541,8 +541,8 @@ public final class SessionLocks {
 
     /** Returns whether the value was recorded for the key's last change. */
     public boolean wasFlushed(RoleHandle role, Bytes key, Bytes value) {
-        LockTarget place = new LockTarget(role, key);
-        return transaction.get().findWriter(each -> each.items.wasFlushed(place, value)) != null;
+        LockTarget target = new LockTarget(role, key);
+        return transaction.get().findWriter(each -> each.items.wasFlushed(target, value)) != null;
     }
 
     public void recordVersion(RoleHandle role, Bytes key, long rowVersion) {
@@ -559,13 +559,13 @@ public final class SessionLocks {
 
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
     public void release(RoleHandle role, Bytes key) {
-        LockTarget place = new LockTarget(role, key);
-        items.fill(place, null);
-        finishChange(place);
+        LockTarget target = new LockTarget(role, key);
+        items.fill(target, null);
+        finishChange(target);
     }
 
-    private void finishChange(LockTarget place) {
-        if (unfinished.remove(place) && unfinished.isEmpty()) {
+    private void finishChange(LockTarget target) {
+        if (unfinished.remove(target) && unfinished.isEmpty()) {
             complete(true);
         }
     }

@@ -181,10 +181,10 @@ public final class HitVerifier implements HitSampler {
 
     @Override
     public boolean onLoad(
-            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value) {
+            SharedSessionContractImplementor session, Hit hit, Role role, RegionKey key, @Nullable Object value) {
         SessionSamples samples = SessionSamples.of(session);
         Waiting sampled = samples.take(role, key.bytes());
-        Waiting waiting = sampled == null && settings.isTrial() ? sampleJoined(session, place, role, key) : sampled;
+        Waiting waiting = sampled == null && settings.isTrial() ? sampleJoined(session, hit, role, key) : sampled;
         if (waiting == null || value == null || !offersPlainLoads(session)) {
             return true;
         }
@@ -214,7 +214,7 @@ public final class HitVerifier implements HitSampler {
      * transaction also precedes the statement.
      */
     private @Nullable Waiting sampleJoined(
-            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key) {
+            SharedSessionContractImplementor session, Hit hit, Role role, RegionKey key) {
         Execution running = SessionSamples.of(session).running();
         TransactionSync transaction = TransactionSync.of(session);
         if (running == null
@@ -225,12 +225,11 @@ public final class HitVerifier implements HitSampler {
                 || !context.freshness().allows(role, session.getTenantIdentifierValue() != null)) {
             return null;
         }
-        Sample sample =
-                read(transaction, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
+        Sample sample = read(transaction, hit, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
         if (sample == null || !sample.isShownTo(transaction)) {
             return null;
         }
-        place.counters().hit(true);
+        hit.counters().hit(true);
         return new Waiting(0, sample, null);
     }
 

@@ -19,16 +19,16 @@ final class EventDecoder<K, V> {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Cache<K, V> source;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
 
     /** The number of unreadable changes not logged yet. */
     private long unreadable;
 
     private long logUnreadableNanos = System.nanoTime();
 
-    EventDecoder(Cache<K, V> source, EntryCodec<K, V> binding) {
+    EventDecoder(Cache<K, V> source, EntryCodec<K, V> codec) {
         this.source = source;
-        this.binding = binding;
+        this.codec = codec;
     }
 
     /** Returns the event with its old value; null if the change is unreadable, which is logged. */
@@ -37,10 +37,10 @@ final class EventDecoder<K, V> {
         try {
             Entry before = change.before();
             Entry after = change.after();
-            K key = binding.readKey(change.key());
-            V old = before == null ? null : binding.readValue(before.value());
+            K key = codec.readKey(change.key());
+            V old = before == null ? null : codec.readValue(before.value());
             V value = Objects.requireNonNull(
-                    after == null ? old : binding.readValue(after.value()),
+                    after == null ? old : codec.readValue(after.value()),
                     "the value was written by another version of its class");
             return new ConcordEvent<>(source, type, key, value, old, change.stamp());
         } catch (RuntimeException | LinkageError | AssertionError e) {

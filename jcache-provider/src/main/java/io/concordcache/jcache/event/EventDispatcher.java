@@ -47,7 +47,7 @@ public final class EventDispatcher<K, V> {
     private final Cache<K, V> source;
     private final CacheStore store;
     private final long cacheId;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final Executor executor;
     private final Executor asynchronous;
     private final Duration timeout;
@@ -91,7 +91,7 @@ public final class EventDispatcher<K, V> {
             Cache<K, V> source,
             CacheStore store,
             long cacheId,
-            EntryCodec<K, V> binding,
+            EntryCodec<K, V> codec,
             Executor executor,
             Runnable followRecreation) {
         this.queue = new EventQueue(source.getName(), store);
@@ -100,11 +100,11 @@ public final class EventDispatcher<K, V> {
         this.source = source;
         this.store = store;
         this.cacheId = cacheId;
-        this.binding = binding;
+        this.codec = codec;
         this.executor = executor;
         this.asynchronous = new SerialExecutor(executor);
         this.timeout = store.operationTimeout();
-        this.decoder = new EventDecoder<>(source, binding);
+        this.decoder = new EventDecoder<>(source, codec);
         this.gapNotifier = new GapNotifier<>(source, registrations, asynchronous, this::deliverSoon);
     }
 
@@ -268,8 +268,7 @@ public final class EventDispatcher<K, V> {
      */
     public <T extends @Nullable Object> T awaitingListeners(@Nullable Object key, Supplier<T> write) {
         long mark = received.get();
-        Bytes bytes =
-                key == null || !anySynchronous ? null : binding.key(key); // the entry's key bytes before the write
+        Bytes bytes = key == null || !anySynchronous ? null : codec.key(key); // the entry's key bytes before the write
         T result = write.get();
         awaitDelivery(mark, bytes, System.nanoTime());
         return result;
@@ -281,7 +280,7 @@ public final class EventDispatcher<K, V> {
             return null;
         }
         long mark = received.get();
-        Bytes bytes = binding.key(key);
+        Bytes bytes = codec.key(key);
         return applied -> awaitDelivery(mark, bytes, applied);
     }
 

@@ -47,7 +47,7 @@ public final class EntryCodec<K, V> {
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     /**
-     * Creates a binding. A {@link StandardMarshaller} for keys keeps writing the 0.1 format, and equal keys are matched
+     * Creates a codec. A {@link StandardMarshaller} for keys keeps writing the 0.1 format, and equal keys are matched
      * as by {@link KeyMarshaller#withLegacyEncoding}.
      */
     public EntryCodec(
@@ -78,7 +78,7 @@ public final class EntryCodec<K, V> {
     }
 
     /**
-     * Returns a binding whose {@link #key} uses the client to locate an existing entry stored under a legacy encoding.
+     * Returns a codec whose {@link #key} uses the client to locate an existing entry stored under a legacy encoding.
      */
     public EntryCodec<K, V> of(CacheClient client) {
         return keyMarshaller instanceof KeyMarshaller keys

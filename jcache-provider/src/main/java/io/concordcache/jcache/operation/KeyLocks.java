@@ -48,11 +48,11 @@ public final class KeyLocks {
      */
     record LoadResult(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
         /** Returns the value decoded for this caller, or null; rethrows the load's failure. */
-        <V> @Nullable V as(EntryCodec<?, V> binding) {
+        <V> @Nullable V as(EntryCodec<?, V> codec) {
             if (failure != null) {
                 throw failure;
             }
-            return value == null ? null : binding.readValue(value);
+            return value == null ? null : codec.readValue(value);
         }
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadPath<K, V> {
     private final CacheClient client;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final KeyLocks locks;
@@ -38,13 +38,13 @@ public final class LoadPath<K, V> {
 
     public LoadPath(
             CacheClient client,
-            EntryCodec<K, V> binding,
+            EntryCodec<K, V> codec,
             ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             ReadPath<K, V> reads) {
         this.client = client;
-        this.binding = binding;
+        this.codec = codec;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
         this.locks = locks;
@@ -56,7 +56,7 @@ public final class LoadPath<K, V> {
      * loading.
      */
     public @Nullable V readThrough(K key) {
-        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
+        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
             return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key));
         }
     }
@@ -66,7 +66,7 @@ public final class LoadPath<K, V> {
      * callers wait and share its result or failure, unless the result may be stale or that thread was interrupted.
      */
     public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
-        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
+        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
             return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader));
         }
     }
@@ -75,7 +75,7 @@ public final class LoadPath<K, V> {
         visit.enter();
         KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
         if (meanwhile != null) {
-            return meanwhile.as(binding);
+            return meanwhile.as(codec);
         }
         Bytes key = visit.key();
         boolean isFailureShared = true;
@@ -135,7 +135,7 @@ public final class LoadPath<K, V> {
         }
         Command.Write write = loaded == null
                 ? client.absenceCheck(visit.key(), stamp, 0)
-                : guarded(visit.key(), binding.value(loaded), stamp);
+                : guarded(visit.key(), codec.value(loaded), stamp);
         visit.coverArrivals();
         return write;
     }
@@ -172,7 +172,7 @@ public final class LoadPath<K, V> {
             return null;
         }
         Bytes before = outcome.beforeValue();
-        V present = before == null ? null : binding.readValue(before);
+        V present = before == null ? null : codec.readValue(before);
         if (present != null) {
             visit.loaded(before);
         }
@@ -194,7 +194,7 @@ public final class LoadPath<K, V> {
      */
     public Map<K, V> loadMissing(List<K> keys) {
         Map<Bytes, K> wanted = new LinkedHashMap<>();
-        keys.forEach(key -> wanted.put(binding.key(key), key));
+        keys.forEach(key -> wanted.put(codec.key(key), key));
         Map<Bytes, V> found = new HashMap<>();
         Map<Bytes, KeyLocks.Visit> left = new LinkedHashMap<>();
         try {
@@ -207,7 +207,7 @@ public final class LoadPath<K, V> {
         }
         Map<K, V> values = new LinkedHashMap<>();
         for (K key : keys) {
-            V value = found.get(binding.key(key));
+            V value = found.get(codec.key(key));
             if (value != null) {
                 values.put(key, value);
             }
@@ -228,7 +228,7 @@ public final class LoadPath<K, V> {
                 KeyLocks.Visit visit = each.getValue();
                 KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
                 if (visit.isLoading() || meanwhile != null) {
-                    V value = meanwhile == null ? null : meanwhile.as(binding);
+                    V value = meanwhile == null ? null : meanwhile.as(codec);
                     if (value != null) {
                         found.put(each.getKey(), value);
                     }
@@ -266,7 +266,7 @@ public final class LoadPath<K, V> {
             if (missing.containsKey(key)) {
                 found.put(key, value);
             } else {
-                writes.add(guarded(key, binding.value(value), stamp)); // a loader may return more keys than requested
+                writes.add(guarded(key, codec.value(value), stamp)); // a loader may return more keys than requested
             }
         });
         List<Outcome> outcomes = storeOrCheck(writes);
@@ -301,7 +301,7 @@ public final class LoadPath<K, V> {
 
     private Map<Bytes, V> byBytes(Map<K, V> values) {
         Map<Bytes, V> byBytes = new LinkedHashMap<>();
-        values.forEach((key, value) -> byBytes.put(binding.key(key), value));
+        values.forEach((key, value) -> byBytes.put(codec.key(key), value));
         return byBytes;
     }
 
@@ -311,7 +311,7 @@ public final class LoadPath<K, V> {
             return;
         }
         List<K> all = new ArrayList<>(keys);
-        List<Bytes> bytes = all.stream().map(binding::key).toList();
+        List<Bytes> bytes = all.stream().map(codec::key).toList();
         List<@Nullable Entry> there = client.getAll(bytes);
         List<K> wanted = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
@@ -322,7 +322,7 @@ public final class LoadPath<K, V> {
         long stamp = client.loadStamp();
         List<Command.Write> writes = new ArrayList<>();
         byBytes(loaderAndWriter.loadAll(wanted))
-                .forEach((key, value) -> writes.add(guarded(key, binding.value(value), stamp)));
+                .forEach((key, value) -> writes.add(guarded(key, codec.value(value), stamp)));
         List<Outcome> outcomes = client.tryWrites(writes);
         for (int i = 0; i < writes.size(); i++) {
             count(writes.get(i), outcomes.get(i));
@@ -335,11 +335,11 @@ public final class LoadPath<K, V> {
             return;
         }
         // An in-flight load could store an older value first, and the reload would then be refused.
-        long stamp = client.fenceLoads(keys.stream().map(binding::key).toList());
+        long stamp = client.fenceLoads(keys.stream().map(codec::key).toList());
         Map<Bytes, Bytes> values = new LinkedHashMap<>();
         loaderAndWriter
                 .loadAll(new ArrayList<>(keys))
-                .forEach((key, value) -> values.put(binding.key(key), binding.value(value)));
+                .forEach((key, value) -> values.put(codec.key(key), codec.value(value)));
         var unused = replace(values, stamp);
     }
 
@@ -348,7 +348,7 @@ public final class LoadPath<K, V> {
         Command.Write write = guarded(key, value, stamp);
         Outcome outcome = client.tryWrites(List.of(write)).get(0);
         Bytes before = outcome.beforeValue();
-        if (before != null && binding.hasSeenOtherVersions() && binding.readValue(before) == null) {
+        if (before != null && codec.hasSeenOtherVersions() && codec.readValue(before) == null) {
             client.evict(key, outcome.beforeVersion());
             outcome = client.tryWrites(List.of(write)).get(0);
         }

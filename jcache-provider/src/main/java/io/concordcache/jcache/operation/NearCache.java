@@ -30,7 +30,7 @@ public final class NearCache<K, V> {
     /** The sampling mask: the eviction policy records one read in 32. */
     private static final int SAMPLE = 31;
 
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final CacheStatistics statistics;
     private final NearCacheMap<Object, Slot<V>> slots;
 
@@ -92,8 +92,8 @@ public final class NearCache<K, V> {
      */
     record Lookup<V>(@Nullable Object id, @Nullable Slot<V> slot, Bytes bytes, EntryCodec.@Nullable KeyForms forms) {}
 
-    public NearCache(EntryCodec<K, V> binding, CacheStatistics statistics, long maxEntries, NearCachePool pool) {
-        this.binding = binding;
+    public NearCache(EntryCodec<K, V> codec, CacheStatistics statistics, long maxEntries, NearCachePool pool) {
+        this.codec = codec;
         this.statistics = statistics;
         this.slots = new NearCacheMap<>(pool, maxEntries, (key, slot) -> slot.heapBytes);
     }
@@ -111,7 +111,7 @@ public final class NearCache<K, V> {
                 || StableKeyTypes.equalsAsStored(key.getClass())) {
             return key;
         }
-        return binding.hasCanonicalKeys() ? KeyFingerprint.of(key) : null;
+        return codec.hasCanonicalKeys() ? KeyFingerprint.of(key) : null;
     }
 
     /** Returns the slot for this id, or null. The type of a key that has a slot has already been checked. */
@@ -126,13 +126,13 @@ public final class NearCache<K, V> {
      */
     Lookup<V> lookup(K key, @Nullable Object id, @Nullable Slot<V> slot) {
         if (!(id instanceof KeyFingerprint)) {
-            return new Lookup<>(id, slot, slot == null ? binding.key(key) : slot.key, null);
+            return new Lookup<>(id, slot, slot == null ? codec.key(key) : slot.key, null);
         }
         EntryCodec.KeyForms known = slot == null ? null : slot.forms;
-        EntryCodec.KeyForms forms = known == null ? binding.forms(key) : known;
+        EntryCodec.KeyForms forms = known == null ? codec.forms(key) : known;
         // Another thread may have mutated the key between fingerprinting and marshalling.
         boolean isUnchanged = known != null || id.equals(idOf(key));
-        Bytes bytes = binding.locate(forms);
+        Bytes bytes = codec.locate(forms);
         return new Lookup<>(
                 isUnchanged ? id : null, slot != null && slot.key.equals(bytes) ? slot : null, bytes, forms);
     }
@@ -160,7 +160,7 @@ public final class NearCache<K, V> {
                 return instance;
             }
         }
-        V value = binding.readValue(entry.value());
+        V value = codec.readValue(entry.value());
         statistics.near(false);
         if (value != null && id != null && !isKnown) {
             keep(id, lookup, revision, entry, value);
@@ -169,7 +169,7 @@ public final class NearCache<K, V> {
     }
 
     private void keep(Object id, Lookup<V> lookup, long revision, Entry entry, V value) {
-        ValueTemplate template = binding.template(value);
+        ValueTemplate template = codec.template(value);
         int keyLength = lookup.bytes().length();
         EntryCodec.KeyForms forms = lookup.forms();
         long heapBytes = HeapEstimator.shallow(Slot.class)

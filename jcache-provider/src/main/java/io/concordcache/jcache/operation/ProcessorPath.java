@@ -19,19 +19,19 @@ import org.jspecify.annotations.Nullable;
  * called once.
  */
 public final class ProcessorPath<K, V> {
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ReadPath<K, V> reads;
     private final WritePath<K, V> writes;
 
     public ProcessorPath(
-            EntryCodec<K, V> binding,
+            EntryCodec<K, V> codec,
             ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             ReadPath<K, V> reads,
             WritePath<K, V> writes) {
-        this.binding = binding;
+        this.codec = codec;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
         this.reads = reads;
@@ -57,7 +57,7 @@ public final class ProcessorPath<K, V> {
      * @throws EntryProcessorException wrapping anything that the processor throws, except a {@link VirtualMachineError}
      */
     public <T> Processed<T> invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
-        Bytes bytes = binding.key(key);
+        Bytes bytes = codec.key(key);
         long[] nanos = new long[1];
         UpdateResult<Run<T>> decided = writes.compute(bytes, seen -> run(key, seen, nanos, processor, arguments));
         Run<T> run = decided.result();
@@ -80,7 +80,7 @@ public final class ProcessorPath<K, V> {
             long[] nanos,
             EntryProcessor<K, V, T> processor,
             Object... arguments) {
-        V present = stored == null ? null : binding.readValue(stored.value());
+        V present = stored == null ? null : codec.readValue(stored.value());
         EntrySnapshot seen = present == null ? null : stored;
         ProcessorEntry<K, V> entry =
                 new ProcessorEntry<>(key, present, () -> loaderAndWriter.mayLoad() ? loaderAndWriter.load(key) : null);
@@ -89,9 +89,9 @@ public final class ProcessorPath<K, V> {
         nanos[0] += System.nanoTime() - started;
         Mutation mutation = switch (entry.action()) {
             case NONE, ACCESS -> null;
-            case LOAD -> new Mutation.Put(binding.value(entry.newValue()), expiry.forCreation());
+            case LOAD -> new Mutation.Put(codec.value(entry.newValue()), expiry.forCreation());
             case CREATE, UPDATE -> {
-                Bytes value = binding.value(entry.newValue());
+                Bytes value = codec.value(entry.newValue());
                 Expiry ttl = seen == null
                         ? expiry.forCreation()
                         : entry.wasRead() ? expiry.forUpdateAfterAccess() : expiry.forUpdate();

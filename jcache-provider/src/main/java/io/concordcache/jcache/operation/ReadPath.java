@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Performs the reads of one cache, including access expiry (JSR-107 chapter 6). The caller records the statistics. */
 public final class ReadPath<K, V> {
     private final CacheClient client;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final AccessExpiry access;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ClusterLoadLocks clusterLocks;
@@ -27,13 +27,13 @@ public final class ReadPath<K, V> {
 
     public ReadPath(
             CacheClient client,
-            EntryCodec<K, V> binding,
+            EntryCodec<K, V> codec,
             AccessExpiry access,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             @Nullable NearCache<K, V> near) {
         this.client = client;
-        this.binding = binding;
+        this.codec = codec;
         this.access = access;
         this.loaderAndWriter = loaderAndWriter;
         this.clusterLocks = new ClusterLoadLocks(client, locks);
@@ -133,12 +133,12 @@ public final class ReadPath<K, V> {
     }
 
     private NearCache.Lookup<V> lookup(K key, @Nullable Object id, NearCache.@Nullable Slot<V> slot) {
-        return near == null ? new NearCache.Lookup<>(null, null, binding.key(key), null) : near.lookup(key, id, slot);
+        return near == null ? new NearCache.Lookup<>(null, null, codec.key(key), null) : near.lookup(key, id, slot);
     }
 
     private boolean hasOneName(NearCache.Slot<V> slot) {
         EntryCodec.KeyForms forms = slot.forms();
-        return forms == null || (forms.all().size() == 1 && !binding.hasSeenLegacyNames());
+        return forms == null || (forms.all().size() == 1 && !codec.hasSeenLegacyNames());
     }
 
     /**
@@ -147,7 +147,7 @@ public final class ReadPath<K, V> {
      */
     private boolean areOtherNamesAbsent(NearCache.Slot<V> slot, @Nullable ReadLevel level) {
         EntryCodec.KeyForms forms = slot.forms();
-        if (forms == null || binding.hasSeenLegacyNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
+        if (forms == null || codec.hasSeenLegacyNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
             return false;
         }
         for (Bytes name : forms.all()) {
@@ -209,7 +209,7 @@ public final class ReadPath<K, V> {
      */
     @Nullable
     V decodeOrEvict(Bytes key, @Nullable Entry entry) {
-        V value = entry == null ? null : binding.readValue(entry.value());
+        V value = entry == null ? null : codec.readValue(entry.value());
         if (entry != null && value == null) {
             client.evict(key, entry.version());
         }
@@ -221,7 +221,7 @@ public final class ReadPath<K, V> {
      * only if such a value has been seen.
      */
     boolean evictIfOtherVersion(Bytes key) {
-        Entry there = binding.hasSeenOtherVersions()
+        Entry there = codec.hasSeenOtherVersions()
                 ? client.getAllIfAllowed(List.of(key)).get(0)
                 : null;
         return there != null && decodeOrEvict(key, there) == null;
@@ -265,12 +265,12 @@ public final class ReadPath<K, V> {
     public @Nullable V accessed(Bytes bytes, Entry entry) {
         access.record(bytes, entry.version(), entry.expiresAtMillis());
         access.awaitIfUrgent(bytes);
-        return binding.readValue(entry.value());
+        return codec.readValue(entry.value());
     }
 
     private @Nullable V accessed(NearCache.Lookup<V> lookup, long revision, Entry entry) {
         access.record(lookup.bytes(), entry.version(), entry.expiresAtMillis());
-        return near == null ? binding.readValue(entry.value()) : near.value(lookup, revision, entry);
+        return near == null ? codec.readValue(entry.value()) : near.value(lookup, revision, entry);
     }
 
     /** Applies the access expiry to an entry whose deadline is unknown. */

@@ -38,7 +38,7 @@ public final class Refresher<K, V> {
     private static final int MAX_BACKED_OFF = 100_000;
 
     private final CacheClient client;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final ExpiryEvaluator expiry;
     private final long afterMillis;
     private final Executor executor;
@@ -51,9 +51,9 @@ public final class Refresher<K, V> {
 
     /** @param after the age from which an entry is refreshed */
     public Refresher(
-            CacheClient client, EntryCodec<K, V> binding, ExpiryEvaluator expiry, Duration after, Executor executor) {
+            CacheClient client, EntryCodec<K, V> codec, ExpiryEvaluator expiry, Duration after, Executor executor) {
         this.client = client;
-        this.binding = binding;
+        this.codec = codec;
         this.expiry = expiry;
         this.afterMillis = after.toMillis();
         this.executor = executor;
@@ -83,7 +83,7 @@ public final class Refresher<K, V> {
         if (running.size() >= MAX_RUNNING || Objects.equals(backedOff.get(key), version) || !running.add(key)) {
             return;
         }
-        K copy = binding.copyKey(given);
+        K copy = codec.copyKey(given);
         try {
             executor.execute(() -> {
                 try {
@@ -201,10 +201,10 @@ public final class Refresher<K, V> {
 
     private void reload(K key, K copy, Bytes bytes, Condition when, Function<? super K, ? extends @Nullable V> loader) {
         V value = LoaderAndWriter.<K, V>load(copy, loader);
-        if (!binding.key(key).equals(bytes)) {
+        if (!codec.key(key).equals(bytes)) {
             return; // the caller has since mutated the key, which a loader function may have captured
         }
-        var unused = replace(bytes, value == null ? null : binding.value(value), when, 0);
+        var unused = replace(bytes, value == null ? null : codec.value(value), when, 0);
     }
 
     private boolean replace(Bytes bytes, @Nullable Bytes value, Condition when, long token) {

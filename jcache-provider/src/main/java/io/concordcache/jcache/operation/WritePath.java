@@ -41,7 +41,7 @@ public final class WritePath<K, V> {
     private static final int CHUNK = 10_000;
 
     private final CacheClient client;
-    private final EntryCodec<K, V> binding;
+    private final EntryCodec<K, V> codec;
     private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final OptimisticUpdater updater;
@@ -52,13 +52,13 @@ public final class WritePath<K, V> {
 
     public WritePath(
             CacheClient client,
-            EntryCodec<K, V> binding,
+            EntryCodec<K, V> codec,
             ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             ReadPath<K, V> reads) {
         this.client = client;
-        this.binding = binding;
+        this.codec = codec;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
         this.updater = new OptimisticUpdater(client, locks, reads.clusterLocks());
@@ -131,8 +131,8 @@ public final class WritePath<K, V> {
     }
 
     private WriteResult put(K key, V value, @Nullable Expiry ttl, Returning returning) {
-        Bytes bytes = binding.key(key);
-        Bytes stored = binding.value(value);
+        Bytes bytes = codec.key(key);
+        Bytes stored = codec.value(value);
         if (ttl != null) {
             reads.discardAccess(bytes);
         }
@@ -156,8 +156,8 @@ public final class WritePath<K, V> {
 
     /** Stores a value if there is none. */
     public WriteResult putIfAbsent(K key, V value) {
-        Bytes bytes = binding.key(key);
-        Bytes stored = binding.value(value);
+        Bytes bytes = codec.key(key);
+        Bytes stored = codec.value(value);
         if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
             Mutation put = new Mutation.Put(stored, expiry.forCreation());
             WriteResult written = write(bytes, Condition.ABSENT, put, Returning.NOTHING);
@@ -175,13 +175,13 @@ public final class WritePath<K, V> {
     }
 
     private boolean isUnreadable(@Nullable Bytes value) {
-        return value != null && binding.readValue(value) == null;
+        return value != null && codec.readValue(value) == null;
     }
 
     /** Stores a value if there is one. */
     public WriteResult replace(K key, V value, Returning returning) {
-        Bytes bytes = binding.key(key);
-        Bytes stored = binding.value(value);
+        Bytes bytes = codec.key(key);
+        Bytes stored = codec.value(value);
         if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
             return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forUpdate()), returning);
         }
@@ -196,9 +196,9 @@ public final class WritePath<K, V> {
 
     /** Stores a value if the current one equals {@code oldValue}. A mismatch counts as an access. */
     public WriteResult replace(K key, V oldValue, V newValue) {
-        Bytes bytes = binding.key(key);
-        binding.checkValue(oldValue);
-        Bytes stored = binding.value(newValue);
+        Bytes bytes = codec.key(key);
+        codec.checkValue(oldValue);
+        Bytes stored = codec.value(newValue);
         return changeIfEqual(bytes, oldValue, seen -> {
             writeThrough(key, newValue);
             return put(seen, stored, null);
@@ -207,8 +207,8 @@ public final class WritePath<K, V> {
 
     /** Stores a value if the entry has this version. */
     public WriteResult replace(K key, long version, V value) {
-        Bytes bytes = binding.key(key);
-        Bytes stored = binding.value(value);
+        Bytes bytes = codec.key(key);
+        Bytes stored = codec.value(value);
         return change(bytes, seen -> {
             if (seen == null || seen.version() != version) {
                 return null;
@@ -220,7 +220,7 @@ public final class WritePath<K, V> {
 
     /** Removes an entry. The writer is called even if there is none. */
     public WriteResult remove(K key, Returning returning) {
-        Bytes bytes = binding.key(key);
+        Bytes bytes = codec.key(key);
         if (!loaderAndWriter.writesThrough()) {
             return write(bytes, Condition.ANY, Mutation.REMOVE, returning);
         }
@@ -232,8 +232,8 @@ public final class WritePath<K, V> {
 
     /** Removes an entry if its value equals {@code oldValue}. A mismatch counts as an access. */
     public WriteResult remove(K key, V oldValue) {
-        Bytes bytes = binding.key(key);
-        binding.checkValue(oldValue);
+        Bytes bytes = codec.key(key);
+        codec.checkValue(oldValue);
         return changeIfEqual(bytes, oldValue, seen -> {
             deleteThrough(key);
             return Mutation.REMOVE;
@@ -242,13 +242,13 @@ public final class WritePath<K, V> {
 
     /** Removes an entry without calling the writer; returns whether there was one. */
     public boolean invalidate(K key) {
-        return write(binding.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING)
+        return write(codec.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING)
                 .existed();
     }
 
     /** Like {@link #invalidate} for several keys, in chunks. */
     public void invalidateAll(Collection<?> keys) {
-        List<Bytes> all = keys.stream().map(binding::key).toList();
+        List<Bytes> all = keys.stream().map(codec::key).toList();
         for (int from = 0; from < all.size(); from += CHUNK) {
             var unused = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
         }
@@ -260,7 +260,7 @@ public final class WritePath<K, V> {
         fenceLoads();
         return client.sweep(
                 bytes -> {
-                    K key = binding.findKey(bytes);
+                    K key = codec.findKey(bytes);
                     return key == null || predicate.test(key);
                 },
                 this::drop);
@@ -274,12 +274,12 @@ public final class WritePath<K, V> {
      * Passes a value loaded by the caller to the writer and stores it, unless the key was written after the timestamp.
      */
     public boolean writeLoaded(K key, V value, Bytes stored, long stamp) {
-        return writeThrough.putLoaded(binding.key(key), stored, stamp, () -> writeThrough(key, value));
+        return writeThrough.putLoaded(codec.key(key), stored, stamp, () -> writeThrough(key, value));
     }
 
     /** Changes the expiry of an entry. */
     public WriteResult touch(K key, Expiry ttl) {
-        Bytes bytes = binding.key(key);
+        Bytes bytes = codec.key(key);
         reads.discardAccess(bytes);
         return write(bytes, Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
@@ -301,7 +301,7 @@ public final class WritePath<K, V> {
         EntrySnapshot[] different = new EntrySnapshot[1];
         WriteResult written = change(key, seen -> {
             different[0] = null;
-            V present = seen == null ? null : binding.readValue(seen.value());
+            V present = seen == null ? null : codec.readValue(seen.value());
             if (seen == null || present == null) {
                 return null;
             }
@@ -350,7 +350,7 @@ public final class WritePath<K, V> {
         Map<K, Map.Entry<Bytes, Bytes>> writes = new LinkedHashMap<>();
         List<Cache.Entry<? extends K, ? extends V>> entries = new ArrayList<>();
         map.forEach((key, value) -> {
-            writes.put(key, Map.entry(binding.key(key), binding.value(value)));
+            writes.put(key, Map.entry(codec.key(key), codec.value(value)));
             entries.add(new ConcordEntry<>(key, value));
         });
         if (!loaderAndWriter.writesThrough() || entries.isEmpty()) {
@@ -392,7 +392,7 @@ public final class WritePath<K, V> {
      */
     public int removeAll(Set<? extends K> keys) {
         Map<K, Bytes> bytes = new LinkedHashMap<>();
-        keys.forEach(key -> bytes.put(key, binding.key(key)));
+        keys.forEach(key -> bytes.put(key, codec.key(key)));
         if (!loaderAndWriter.writesThrough() || bytes.isEmpty()) {
             return drop(bytes.values());
         }
@@ -439,7 +439,7 @@ public final class WritePath<K, V> {
         Set<K> chunk = new HashSet<>();
         for (Iterator<Bytes> keys = client.keys(); keys.hasNext(); ) {
             Bytes bytes = keys.next();
-            K key = binding.findKey(bytes);
+            K key = codec.findKey(bytes);
             if (key == null || !chunk.add(key) || hasChangedForm(key, bytes)) {
                 var unused = client.write(bytes, Condition.ANY, Mutation.REMOVE);
             }
@@ -453,7 +453,7 @@ public final class WritePath<K, V> {
 
     /** The {@code hashCode} of a key that converts a field may have filled a lazy field with the normal form. */
     private boolean hasChangedForm(K key, Bytes stored) {
-        return KeyMarshaller.findConversion(key) != null && !binding.key(key).equals(stored);
+        return KeyMarshaller.findConversion(key) != null && !codec.key(key).equals(stored);
     }
 
     /** Removes all entries without events and without calling the writer. */

@@ -17,7 +17,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.EncodedCommands;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -130,7 +130,7 @@ class BadEntriesIT {
                 isRefused(speaker.part(transfer, 1, 2, noise), "unknown command tag 99");
                 byte[] nested = new byte[] {5}; // a tick
                 for (int i = 0; i < 2_000; i++) {
-                    nested = CommandCodec.encodeCommand(new Command.Part(0, 0, 1, Bytes.wrap(nested)))
+                    nested = EncodedCommands.of(new Command.Part(0, 0, 1, Bytes.wrap(nested)))
                             .unwrap();
                 }
                 isRefused(speaker.part(0, 0, 1, nested), "must not be chunked");

@@ -22,6 +22,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.EncodedCommands;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
@@ -370,7 +371,7 @@ class BadInputIT extends BadInputFixture {
             Response.Failed refused = peer.call(append(1, client, new Command.Part(0, 0, 1, bytes("garbage"))))
                     .refusal();
             assertThat(refused.reason()).isEqualTo("NOT_UNDERSTOOD");
-            Bytes nested = io.concordcache.raft.wire.CommandCodec.encodeCommand(new Command.Part(0, 0, 1, bytes("x")));
+            Bytes nested = EncodedCommands.of(new Command.Part(0, 0, 1, bytes("x")));
             assertThat(peer.call(append(2, client, new Command.Part(0, 0, 1, nested)))
                             .refusal()
                             .message())

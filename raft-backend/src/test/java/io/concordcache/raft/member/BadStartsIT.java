@@ -11,6 +11,7 @@ import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
@@ -45,7 +46,7 @@ class BadStartsIT extends FilesFixture {
         Path disk = Files.createDirectories(temporary.resolve("disk"));
         Disks.mount(disk, "16m");
         try {
-            MemberSettings settings = MemberSettings.durable(Durability.DISK, disk.resolve("data"));
+            MemberSettings settings = DurableSettings.of(Durability.DISK, disk.resolve("data"));
             assertThatThrownBy(() -> MemberStore.start(settings))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining(disk.toString())
@@ -55,7 +56,7 @@ class BadStartsIT extends FilesFixture {
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining(disk.toString())
                     .hasMessageContaining("cannot be written");
-            MemberSettings fresh = MemberSettings.durable(Durability.DISK, disk.resolve("new"));
+            MemberSettings fresh = DurableSettings.of(Durability.DISK, disk.resolve("new"));
             assertThatThrownBy(() -> MemberStore.start(fresh))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining(disk.toString())
@@ -155,15 +156,15 @@ class BadStartsIT extends FilesFixture {
             fill(store, 3);
         }
         refuses(settings.with(new ClusterSettings(other, List.of(other), false)), "'m1'", "'m2'");
-        refuses(MemberSettings.durable(Durability.DISK, directory()), "member of the cluster [m1]");
+        refuses(DurableSettings.of(Durability.DISK, directory()), "member of the cluster [m1]");
         Path lonely = temporary.resolve("alone");
-        MemberStore.start(MemberSettings.durable(Durability.DISK, lonely)).close();
+        MemberStore.start(DurableSettings.of(Durability.DISK, lonely)).close();
         MemberSettings joined =
                 MemberSettings.member(Durability.DISK, lonely, new ClusterSettings(self, List.of(self), false));
         assertThatThrownBy(() -> MemberStore.start(joined))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("belongs to a single node");
-        MemberStore.start(MemberSettings.durable(Durability.DISK, lonely)).close();
+        MemberStore.start(DurableSettings.of(Durability.DISK, lonely)).close();
         try (MemberStore store = MemberStore.start(settings)) {
             assertFilled(store, 3);
         }

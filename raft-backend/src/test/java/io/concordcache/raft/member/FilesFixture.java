@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.StartException;
@@ -62,7 +63,7 @@ abstract class FilesFixture {
     }
 
     MemberSettings alone(long snapshotEntries) {
-        return snapshotsEach(MemberSettings.durable(Durability.DISK, directory()), snapshotEntries);
+        return snapshotsEach(DurableSettings.of(Durability.DISK, directory()), snapshotEntries);
     }
 
     /** A member may be running there, so files that vanish meanwhile are skipped. */

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.StartException;
@@ -63,7 +64,7 @@ class MemberCloseIT {
     @ParameterizedTest
     @ValueSource(strings = {"scheduler", "snapshotWriter"})
     void aFailingStepDoesNotLeakTheLock(String executor) throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         MemberStore store = MemberStore.start(settings);
         Field field = MemberComponents.class.getDeclaredField(executor);
         field.setAccessible(true);

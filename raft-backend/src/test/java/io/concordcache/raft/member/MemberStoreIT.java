@@ -16,6 +16,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.ReadLevel;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class MemberStoreIT extends FilesFixture {
     private MemberSettings disk() {
-        return MemberSettings.durable(Durability.DISK, directory());
+        return DurableSettings.of(Durability.DISK, directory());
     }
 
     private static long open(MemberStore store) {
@@ -355,7 +356,7 @@ class MemberStoreIT extends FilesFixture {
     void aDirectoryThatCannotBeWrittenIsRefused() {
         // Even root cannot create anything here.
         Path unwritable = Path.of("/proc/concord");
-        assertThatThrownBy(() -> MemberStore.start(MemberSettings.durable(Durability.DISK, unwritable)))
+        assertThatThrownBy(() -> MemberStore.start(DurableSettings.of(Durability.DISK, unwritable)))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("/proc/concord");
     }

@@ -18,6 +18,7 @@ import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
@@ -351,7 +352,7 @@ class MemoryBudgetIT {
 
     @Test
     void aDirectoryThatExceedsTheBudgetOpensWholeAndShrinksWhenItIsWritten(@TempDir Path directory) {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         long cache;
         try (MemberStore store = MemberStore.start(with(settings, 8 * BUDGET))) {
             cache = create(store, "bounded", 1_000_000);

@@ -16,6 +16,7 @@ import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.PowerLossFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.BufferPool;
@@ -72,7 +73,7 @@ class PowerLossIT extends FilesFixture {
         Path data = disk.resolve("new/parent/data");
         Path after;
         try (MemberStore store =
-                MemberStore.start(snapshotsEach(MemberSettings.durable(Durability.FSYNC, data), snapshotEntries))) {
+                MemberStore.start(snapshotsEach(DurableSettings.of(Durability.FSYNC, data), snapshotEntries))) {
             fill(store, ENTRIES);
             await().atMost(PATIENCE)
                     .until(() -> snapshotEntries > ENTRIES
@@ -80,7 +81,7 @@ class PowerLossIT extends FilesFixture {
                                     .isEmpty());
             after = losePower().resolve(disk.relativize(data));
         }
-        try (MemberStore store = MemberStore.start(MemberSettings.durable(Durability.FSYNC, after))) {
+        try (MemberStore store = MemberStore.start(DurableSettings.of(Durability.FSYNC, after))) {
             assertFilled(store, ENTRIES);
         }
     }

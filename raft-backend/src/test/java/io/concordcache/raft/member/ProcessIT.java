@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
@@ -37,8 +38,7 @@ class ProcessIT {
      */
     static final class Writer {
         public static void main(String[] args) {
-            MemberStore store =
-                    MemberStore.start(MemberSettings.durable(Durability.valueOf(args[0]), Path.of(args[1])));
+            MemberStore store = MemberStore.start(DurableSettings.of(Durability.valueOf(args[0]), Path.of(args[1])));
             long cacheId = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
                     .afterVersion();
             for (int i = 0; ; i++) {
@@ -107,7 +107,7 @@ class ProcessIT {
             end(writer);
         }
 
-        try (MemberStore store = MemberStore.start(MemberSettings.durable(durability, directory))) {
+        try (MemberStore store = MemberStore.start(DurableSettings.of(durability, directory))) {
             long cacheId = Objects.requireNonNull(store.cache("c")).id();
             for (int i = 0; i <= acknowledged; i++) {
                 assertThat(Objects.requireNonNull(store.get(cacheId, number(i), ReadLevel.LINEARIZABLE), "lost")
@@ -124,7 +124,7 @@ class ProcessIT {
         Process writer = start(Writer.class, "DISK", directory.toString());
         try (BufferedReader says = writer.inputReader()) {
             assertThat(says.readLine()).isEqualTo("0");
-            MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+            MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
             assertThatThrownBy(() -> MemberStore.start(settings))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("process " + writer.pid());
@@ -138,7 +138,7 @@ class ProcessIT {
     @Test
     void aDirectoryStaysInUseWhenItsProcessTriesItAgain() throws Exception {
         Path directory = temporary.resolve("data");
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         try (MemberStore store = MemberStore.start(settings)) {
             assertThatThrownBy(() -> MemberStore.start(settings))
                     .isInstanceOf(StartException.class)

@@ -19,6 +19,7 @@ import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
@@ -100,7 +101,7 @@ class LargeRequestsIT {
         AtomicBoolean holds = new AtomicBoolean();
         CountDownLatch held = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         RatisStateMachine machine = new RatisStateMachine(
                 settings,
                 MemoryBudget.unshared(),

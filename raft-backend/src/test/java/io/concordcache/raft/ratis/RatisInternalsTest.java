@@ -20,6 +20,7 @@ import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.ratis.storage.VoteFileGuard;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
@@ -73,7 +74,7 @@ class RatisInternalsTest {
 
     @Test
     void reflectedFieldsAndFileNamesExist() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         RaftGroupId group = RatisMember.groupId(settings.clusterName());
         RatisStateMachine machine;
         RaftServer.Division server;

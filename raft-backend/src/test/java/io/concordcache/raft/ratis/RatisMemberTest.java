@@ -12,6 +12,7 @@ import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.MemoryBudget;
 import java.lang.reflect.Field;
@@ -45,7 +46,7 @@ class RatisMemberTest {
 
     @Test
     void anEntryThatIsAppliedBeforeRatisRegistersItsRequestLeavesTheBacklog() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.FSYNC, directory);
+        MemberSettings settings = DurableSettings.of(Durability.FSYNC, directory);
         CompletableFuture<Void> appending = new CompletableFuture<>();
         CompletableFuture<Void> resume = new CompletableFuture<>();
         try (RatisMember member = RatisLauncher.startSingleNode(settings, directory, stateMachine(settings))) {
@@ -81,7 +82,7 @@ class RatisMemberTest {
 
     @Test
     void aRequestLeavesTheBacklogIfTheLeaderStopsDuringTheReply() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         CompletableFuture<Void> replying = new CompletableFuture<>();
         RatisMember member = RatisLauncher.startSingleNode(settings, directory, stateMachine(settings));
         try (member) {
@@ -110,7 +111,7 @@ class RatisMemberTest {
 
     @Test
     void aLeaderThatStopsWhileItBecomesReadyIsNotLeftLeading() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         CompletableFuture<Void> ready = new CompletableFuture<>();
         beforeLeading = () -> {
             ready.complete(null);
@@ -146,7 +147,7 @@ class RatisMemberTest {
         RatisMember member = new RatisMember(
                 server,
                 RatisMember.groupId("concord"),
-                stateMachine(MemberSettings.durable(Durability.DISK, directory)),
+                stateMachine(DurableSettings.of(Durability.DISK, directory)),
                 () -> portClosed.set(true));
         Thread first = new Thread(member::close);
         Thread second = new Thread(member::close);

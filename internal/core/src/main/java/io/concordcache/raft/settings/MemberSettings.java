@@ -128,11 +128,6 @@ public record MemberSettings(
         return defaults(Durability.MEMORY, null);
     }
 
-    /** Returns settings for a single node that keeps its data in a directory, which is created if necessary. */
-    public static MemberSettings durable(Durability durability, Path directory) {
-        return defaults(durability, directory);
-    }
-
     /** Returns settings for a cluster member that keeps its data in a directory. */
     public static MemberSettings member(Durability durability, Path directory, ClusterSettings cluster) {
         return defaults(durability, directory).with(cluster);

@@ -183,14 +183,6 @@ public final class CommandCodec {
     }
 
     /** Encodes a single command, in the form that is split into {@link Command.Part}s. */
-    public static Bytes encodeCommand(Command command) {
-        ByteBuffer bytes = encodeLargeCommand(command);
-        byte[] exact = new byte[bytes.remaining()];
-        bytes.get(exact);
-        return Bytes.wrap(exact);
-    }
-
-    /** Like {@link #encodeCommand}, but without copying the bytes to an array of their exact size. */
     public static ByteBuffer encodeLargeCommand(Command command) {
         ByteWriter out = new ByteWriter((int) Math.min(sizeBound(command), Integer.MAX_VALUE - 8));
         writeCommand(out, command);
@@ -251,7 +243,7 @@ public final class CommandCodec {
     }
 
     /**
-     * Decodes the output of {@link #encodeCommand}. This is the {@link io.concordcache.raft.core.CommandReader} of this
+     * Decodes the output of {@link #encodeLargeCommand}. This is the {@link io.concordcache.raft.core.CommandReader} of this
      * format.
      */
     public static Command decodeCommand(Bytes bytes) {

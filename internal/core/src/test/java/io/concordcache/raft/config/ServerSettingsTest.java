@@ -7,6 +7,7 @@ import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
@@ -62,8 +63,7 @@ class ServerSettingsTest {
     void aDirectoryImpliesDiskDurability() throws IOException {
         options.put("directory", "/data");
         assertThat(server().member())
-                .isEqualTo(MemberSettings.durable(Durability.DISK, Path.of("/data"))
-                        .with(alone("127.0.0.1:7800")));
+                .isEqualTo(DurableSettings.of(Durability.DISK, Path.of("/data")).with(alone("127.0.0.1:7800")));
         environment.put("CONCORD_DURABILITY", "fsync");
         assertThat(server().member().durability()).isEqualTo(Durability.FSYNC);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.wire.EncodedCommands;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +30,7 @@ class ChunkedTransferTest {
     void makeABatch() {
         cache = client.create(CacheDefinition.named("c"));
         whole = new Command.Batch(cache, List.of(put("a", "1"), put("b", "2")));
-        bytes = CommandCodec.encodeCommand(whole);
+        bytes = EncodedCommands.of(whole);
         client.changes.clear();
     }
 

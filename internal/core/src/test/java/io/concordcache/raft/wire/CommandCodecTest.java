@@ -241,10 +241,10 @@ class CommandCodecTest {
 
     @Test
     void unversionedCommandsWithTheTagsOfLevel4AreRefused() {
-        Bytes plain = CommandCodec.encodeCommand(new Command.SoftUnlock(new LockId(1, 1), List.of(), List.of()));
+        Bytes plain = EncodedCommands.of(new Command.SoftUnlock(new LockId(1, 1), List.of(), List.of()));
         byte[] unlock = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 1); // an empty list
         unlock[0] = 21;
-        byte[] load = CommandCodec.encodeCommand(new Command.PutFromLoad(new Slot(1, plain), 1, plain, 0))
+        byte[] load = EncodedCommands.of(new Command.PutFromLoad(new Slot(1, plain), 1, plain, 0))
                 .unwrap();
         ByteBuffer.wrap(load).putLong(load.length - Long.BYTES, Command.PutFromLoad.NO_VERSION);
         for (byte[] bytes : List.of(unlock, load)) {
@@ -256,7 +256,7 @@ class CommandCodecTest {
 
     @Test
     void aLevel1SoftLockWithTheTagOfLevel4IsRefused() {
-        Bytes plain = CommandCodec.encodeCommand(new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of()));
+        Bytes plain = EncodedCommands.of(new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of()));
         byte[] bytes = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 2); // two empty lists
         bytes[0] = 20;
         assertThatThrownBy(() -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))

@@ -58,11 +58,11 @@ class WireFuzzTest {
                 .filter(command -> !(command instanceof Command.Part) && !(command instanceof Command.Register))
                 .sampleStream()
                 .limit(SAMPLES)
-                .map(command -> CommandCodec.encodeCommand(command).unwrap())
+                .map(command -> EncodedCommands.of(command).unwrap())
                 .toList();
         new Fuzz<>("commands that come in parts", valid, bytes -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))
                 .refusing(CorruptDataException.class)
-                .then(command -> assertThat(CommandCodec.decodeCommand(CommandCodec.encodeCommand(command)))
+                .then(command -> assertThat(CommandCodec.decodeCommand(EncodedCommands.of(command)))
                         .isEqualTo(command))
                 .run();
     }

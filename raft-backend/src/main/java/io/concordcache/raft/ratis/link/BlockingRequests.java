@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.LimitedExecutor;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.LimitedExecutor;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;

@@ -17,6 +17,7 @@ import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -134,7 +135,7 @@ class ReplicaTest {
     /** Starts a replica, asks it to recover, and returns the term in which it serves after the restart. */
     private long termAfterRecovery(ThrowingConsumer<ReplicaSupervisor> beforeRestart) {
         applied.countDown();
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         Replica replica = replica(settings);
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
         supervisor.start();
@@ -181,7 +182,7 @@ class ReplicaTest {
 
     @Test
     void nothingIsReadFromTheMomentADivergenceIsDetected() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         Replica replica = replica(settings);
         Method diverged = RatisStateMachine.class.getDeclaredMethod("diverged", String.class);
         diverged.setAccessible(true);
@@ -195,7 +196,7 @@ class ReplicaTest {
     @Test
     void closingWaitsForARestartInProgress() {
         applied.countDown();
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica(settings), new Starter(settings));
         supervisor.start();
         supervisor.awaitLeadership();
@@ -223,7 +224,7 @@ class ReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void noServerStartsWhileThePreviousOneMayStillWrite(boolean isStarting) throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        MemberSettings settings = DurableSettings.of(Durability.DISK, directory);
         Replica replica = replica(settings);
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
         supervisor.start();

@@ -12,7 +12,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.settings.Durability;
-import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.SnapshotCodec;
@@ -88,7 +88,7 @@ class SnapshotTakerTest {
             }
         };
         return new SnapshotTaker(
-                MemberSettings.durable(Durability.DISK, directory),
+                DurableSettings.of(Durability.DISK, directory),
                 MemoryBudget.unshared(),
                 storage,
                 toWrite::add,

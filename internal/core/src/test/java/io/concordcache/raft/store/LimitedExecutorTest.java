@@ -1,8 +1,10 @@
-package io.concordcache.raft.log;
+package io.concordcache.raft.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.LogLines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,5 +1,7 @@
-package io.concordcache.raft.log;
+package io.concordcache.raft.store;
 
+import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.Log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

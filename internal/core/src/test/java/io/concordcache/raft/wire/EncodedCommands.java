@@ -1,0 +1,18 @@
+package io.concordcache.raft.wire;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import java.nio.ByteBuffer;
+
+/** Encodes single commands for tests. */
+public final class EncodedCommands {
+    private EncodedCommands() {}
+
+    /** Returns the form that is split into chunks, in an array of its exact size. */
+    public static Bytes of(Command command) {
+        ByteBuffer bytes = CommandCodec.encodeLargeCommand(command);
+        byte[] exact = new byte[bytes.remaining()];
+        bytes.get(exact);
+        return Bytes.wrap(exact);
+    }
+}
