@@ -427,15 +427,76 @@ class ReadWaitsTest {
                     .isThrownBy(() -> unobserved.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
             release.complete(null);
             session.createSelectionQuery("from Visit", Visit.class).list();
-            second.run(() -> {
-                insert();
-                visits();
-            });
-            session.setCacheMode(CacheMode.REFRESH);
-            assertThat(visitsIn(session)).isOne();
+            assertCountsWithoutALaterInsert(session);
         }));
 
         first.run(() -> assertThat(visits()).isEqualTo(2));
+    }
+
+    /** The write is the transaction's only statement so far, and has not consumed the wait for the unlock. */
+    @Test
+    void aSnapshotThatBeginsWithAWriteKeepsItsTimestamp() throws SQLException {
+        open(local());
+        insertAndHoldUnlocks(1);
+
+        first.run(() -> factory.inTransaction(session -> {
+            runUnobserved(session, "set session characteristics as transaction isolation level snapshot");
+            Shelf shelf = new Shelf();
+            shelf.id = 1;
+            session.persist(shelf);
+            session.flush();
+            release.complete(null);
+            assertCountsWithoutALaterInsert(session);
+        }));
+
+        first.run(() -> assertThat(visits()).isEqualTo(2));
+    }
+
+    /**
+     * After a hit, only the query would take a newer timestamp. SQL that Concord does not see may have fixed the snapshot before. H2
+     * needs {@code isolation=ignore} for a hit before the first query, which MySQL allows by default.
+     */
+    @Test
+    void aQueryAtAKnownSnapshotLevelTakesNoTimestampOfItsOwn() throws SQLException {
+        open(
+                local(),
+                Map.of(
+                        "hibernate.connection.isolation",
+                        "REPEATABLE_READ",
+                        "hibernate.cache.concord.isolation",
+                        "ignore"));
+        name();
+        insertAndHoldUnlocks(1);
+
+        User third = new User();
+        resources.push(third.executor::shutdown);
+        third.run(() -> factory.inTransaction(session -> {
+            session.find(VersionedItem.class, 1L);
+            runUnobserved(session, "select * from Visit");
+            release.complete(null);
+            assertCountsWithoutALaterInsert(session);
+        }));
+
+        third.run(() -> assertThat(visits()).isEqualTo(2));
+    }
+
+    private static void runUnobserved(Session session, String sql) {
+        Connection connection = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session);
+        assertThatNoException().isThrownBy(() -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        });
+    }
+
+    /** Lets another thread insert a second visit, and then offers the cache the session's older count. */
+    private void assertCountsWithoutALaterInsert(Session session) {
+        second.run(() -> {
+            insert();
+            visits();
+        });
+        session.setCacheMode(CacheMode.REFRESH);
+        assertThat(visitsIn(session)).isOne();
     }
 
     @Test
