@@ -14,6 +14,9 @@ defaults:
 
 jobs:
   gate:
+    strategy:
+      matrix:
+        part: [checks, first-steps, tests, upgrade]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -24,7 +27,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${{ matrix.part }}
 
   newest-jdk:
     runs-on: ubuntu-latest
