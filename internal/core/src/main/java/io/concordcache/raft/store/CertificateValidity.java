@@ -29,7 +29,7 @@ public record CertificateValidity(Kind kind, long fromMillis, long untilMillis) 
     /** Returns whether it has expired, or is in the last tenth of its lifetime and its last 30 days. */
     public boolean isExpiring(long nowMillis) {
         double warningMillis =
-                Math.min(MAX_WARNING_MILLIS, ((double) untilMillis - (double) fromMillis) / WARNING_DIVISOR);
+                Math.min((double) MAX_WARNING_MILLIS, ((double) untilMillis - (double) fromMillis) / WARNING_DIVISOR);
         return (double) untilMillis - (double) nowMillis <= Math.max(0, warningMillis);
     }
 
