@@ -112,7 +112,10 @@ class JavaAgentIT {
         List<Recorded> trace =
                 spans.stream().filter(span -> span.trace.equals(request.trace)).toList();
 
-        assertThat(trace).extracting(Recorded::name).contains("cache.put", "concord.commit", "concord.append");
+        assertThat(trace).extracting(Recorded::name).contains("cache.put", "concord.commit");
+        if (role == StoreRole.CLIENT) { // a member that happens to lead appends without a call
+            assertThat(trace).extracting(Recorded::name).contains("concord.append");
+        }
         assertThat(trace)
                 .filteredOn(span -> span.start > request.end + GRACE_NANOS)
                 .extracting(Recorded::name)
