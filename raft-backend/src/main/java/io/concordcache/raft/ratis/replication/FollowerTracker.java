@@ -111,19 +111,25 @@ public final class FollowerTracker {
         return appenders().isEmpty();
     }
 
-    /** Returns the time since this follower's last response, or {@link Long#MAX_VALUE} for an unknown follower. */
+    /**
+     * Returns the time since this follower's last response, or 0 if this member does not lead. Voters are replaced for
+     * their silence, so it is never much longer than this leadership has lasted.
+     */
     public long silentMillis(String id) {
         Leadership now = lead;
-        for (LogAppender appender : appenders()) {
-            if (now != null && RaftPeers.memberId(appender.getFollowerId()).equals(id)) {
-                // A new leader backdates the last responses by its election timeout, however long that has grown.
-                long led = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - now.beganNanos);
-                return Math.min(
-                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs(),
-                        led + ElectionTimeout.BASE_MILLIS + ElectionTimeout.JITTER_MILLIS);
+        if (now == null) {
+            return 0;
+        }
+        // A new leader backdates the last responses by its election timeout, however long that has grown.
+        long limit = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - now.beganNanos)
+                + ElectionTimeout.BASE_MILLIS
+                + ElectionTimeout.JITTER_MILLIS;
+        for (LogAppender appender : now.appenders) {
+            if (RaftPeers.memberId(appender.getFollowerId()).equals(id)) {
+                return Math.min(appender.getFollower().getLastRpcResponseTime().elapsedTimeMs(), limit);
             }
         }
-        return Long.MAX_VALUE;
+        return limit; // Ratis has yet to register its appender
     }
 
     /** Returns a follower's match index, or {@link Long#MIN_VALUE} for an unknown follower. */
