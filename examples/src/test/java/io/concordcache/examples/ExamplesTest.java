@@ -161,6 +161,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void threeMembersSurviveLeaderCrash() throws Exception {
         Cluster.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(printed())
@@ -218,6 +219,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void replayOnThreeMembers() throws IOException {
         List<Path> before = directories();
         assertThat(replay("--trace", trace(true).toString(), "--members", "3", "--threads", "2"))
@@ -342,6 +344,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void hibernate() {
         int code = Shop.run(new PrintStream(printed, true, StandardCharsets.UTF_8), "--requests", "2000");
         assertThat(printed()).contains("requests   2,000", "queries    ", "B reads 777,777, with 0 queries");
