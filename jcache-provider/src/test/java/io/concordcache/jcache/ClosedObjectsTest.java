@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.member.Garbage;
 import io.concordcache.raft.member.StoreRole;
@@ -14,6 +16,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreObserver;
+import java.lang.ref.Reference;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -186,5 +189,18 @@ class ClosedObjectsTest {
                 garbage.watch("a reader", store.reader(id, new NearBounds(100, Duration.ofSeconds(1))))) {
             assertThat(reader.get(Bytes.EMPTY, ReadLevel.LINEARIZABLE)).isNull();
         }
+    }
+
+    @Test
+    void aPollerWithoutOpenCachesForgetsTheirDefinitions() {
+        DefinitionPoller poller = new DefinitionPoller(
+                provider.getCacheManager().unwrap(ConcordCacheManager.class).store());
+        poller.recordBaseline(new CacheInfo(1, garbage.watch("the definition", CacheDefinition.named("closed"))));
+
+        poller.poll();
+        poller.poll();
+
+        garbage.assertCollected();
+        Reference.reachabilityFence(poller);
     }
 }

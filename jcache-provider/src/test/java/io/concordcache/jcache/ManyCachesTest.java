@@ -55,6 +55,7 @@ class ManyCachesTest {
             cache.registerCacheEntryListener(
                     new MutableCacheEntryListenerConfiguration<>(new SingletonFactory<>(listener), null, false, false));
             cache.put("key", "value");
+            client.enableStatistics("other-0", true);
             CacheStore store = client.unwrap(StoreHolder.class).store();
             assertThat(store.size(store.cache(prefix + 0).id())).isEqualTo(1);
             long opened = proxy.forwardedBytes();

@@ -143,6 +143,12 @@ final class SimulatedCluster {
 
     void check() {
         onCheck.run();
+        for (SimulatedShard shard : shards) {
+            Violation.check(
+                    shard.state().storedCount() == shard.state().storedCaches().size(),
+                    Violation.Kind.FOOTPRINT,
+                    () -> shard.name + " miscounts its caches");
+        }
         for (CacheModel cache : caches) {
             cache.check(shards);
             for (SimulatedShard shard : shards) {
