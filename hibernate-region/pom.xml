@@ -16,9 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
-    <!-- The run with hibernate.preview.version, which only tests/run enables, and its tags. -->
-    <test.preview.skip>true</test.preview.skip>
-    <test.preview.groups>each-version &amp; !one-version</test.preview.groups>
+    <!-- The tags of the run with the beta of Hibernate 8. The long tier runs more of them. -->
+    <test.preview.groups>preview</test.preview.groups>
     <!-- Surefire's default, and the test whose table holds for the default version of Hibernate only. -->
     <test.other-versions.excludes>**/*$*,**/StatementCountTest.java</test.other-versions.excludes>
   </properties>
@@ -285,7 +284,7 @@
             <phase>test</phase>
             <configuration>
               <reportNameSuffix>preview</reportNameSuffix>
-              <skip>${test.preview.skip}</skip>
+              <skip>${test.other-versions.skip}</skip>
               <groups>${test.preview.groups}</groups>
               <systemPropertyVariables>
                 <differential.half>1</differential.half>

@@ -243,7 +243,7 @@ class EntityGraphTest {
     }
 
     @Test
-    @Tag("slow") // only that tier runs Hibernate 8
+    @Tag("preview")
     void aNodeThatBypassesTheCacheReadsTheDatabase() {
         Optional<Method> addOption = Stream.of(AttributeNode.class.getMethods())
                 .filter(each -> each.getName().equals("addOption"))

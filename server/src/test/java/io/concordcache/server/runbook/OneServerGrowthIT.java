@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The steps from one server to three, while two clients that know only the first server keep writing and reading. */
 @Tag("system")
+@Tag("long")
 class OneServerGrowthIT extends ClusterFixture {
     /** One client writes a counter, and the other must read it. The first failed call or stale read ends the work. */
     private static final class Clients implements AutoCloseable {
@@ -75,7 +76,6 @@ class OneServerGrowthIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void aServerWithoutADiskGetsTwoMore() {
         grow(Durability.MEMORY);
     }
