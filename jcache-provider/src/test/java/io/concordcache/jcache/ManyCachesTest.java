@@ -1,6 +1,7 @@
 package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Amendment;
@@ -55,7 +56,7 @@ class ManyCachesTest {
             cache.registerCacheEntryListener(
                     new MutableCacheEntryListenerConfiguration<>(new SingletonFactory<>(listener), null, false, false));
             cache.put("key", "value");
-            client.enableStatistics("other-0", true);
+            assertThatThrownBy(() -> client.enableStatistics("missing", true)).hasMessageContaining("not open");
             CacheStore store = client.unwrap(StoreHolder.class).store();
             assertThat(store.size(store.cache(prefix + 0).id())).isEqualTo(1);
             long opened = proxy.forwardedBytes();
