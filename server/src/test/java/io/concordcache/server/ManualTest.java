@@ -90,8 +90,8 @@ class ManualTest {
     void theFilesOfTheSecurityPageProtectAServer(@TempDir Path directory) throws Exception {
         TestCa authority = new TestCa("authority");
         TlsSettings tls = authority.write(directory, authority.issue("a", "127.0.0.1"));
-        Path access = Files.writeString(directory.resolve("access"), block("SECURITY.md", "text", "# WHO"));
-        String yaml = block("SECURITY.md", "yaml", "tls:")
+        Path access = Files.writeString(directory.resolve("access"), block("docs/security.md", "text", "# WHO"));
+        String yaml = block("docs/security.md", "yaml", "tls:")
                 .replace("/etc/concord/tls/certificate.pem", String.valueOf(tls.certificate()))
                 .replace("/etc/concord/tls/key.pem", String.valueOf(tls.key()))
                 .replace("/etc/concord/tls/authority.pem", String.valueOf(tls.trust()))

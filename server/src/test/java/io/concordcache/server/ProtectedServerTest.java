@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProtectedServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ADMIN = "docs/admin.md";
-    private static final String SECURITY = "SECURITY.md";
+    private static final String SECURITY = "docs/security.md";
     private static final Pattern PORT = Pattern.compile("--admin \\S+:(\\d+)");
     private static final Pattern NEW_TOKEN = Pattern.compile("`(openssl rand [^`]+)`");
 

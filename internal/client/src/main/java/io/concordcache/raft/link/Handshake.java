@@ -86,7 +86,7 @@ public final class Handshake {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
                 return "the member's certificate has expired (" + cause.getMessage()
-                        + "); renew it as SECURITY.md#renewing-certificates describes";
+                        + "); renew it as docs/security.md#renewing-certificates describes";
             }
         }
         return failure.getMessage() + "; check that both sides use TLS, that each trusts the certificate of the other"

@@ -20,7 +20,7 @@ final class SecuritySettingTable {
                     false,
                     "Whether member and client connections use TLS 1.3. Must be the same on all members and"
                             + " clients. The TLS files are checked for changes every second. New connections use the"
-                            + " new contents; if those are invalid, the previous ones stay in use. See `SECURITY.md`.")
+                            + " new contents; if those are invalid, the previous ones stay in use. See `docs/security.md`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
@@ -85,7 +85,7 @@ final class SecuritySettingTable {
                     SettingType.directory().orWord("none", null),
                     null,
                     "File that grants clients the roles to read, write and administer caches, by"
-                            + " certificate name or by token. See `SECURITY.md` for the format. With `none`, every"
+                            + " certificate name or by token. See `docs/security.md` for the format. With `none`, every"
                             + " client may do everything. Requires `tls.enabled`, and also applies to a server's admin"
                             + " port. The file is reloaded when it changes. Use the same on all members.")
             .onlyFor(CLUSTER_MEMBERS);

@@ -137,7 +137,7 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<St
                 + certificate.kind().label() + " of " + nodes.get(0)
                 + (nodes.size() > 1 ? " and " + (nodes.size() - 1) + " more of the members and clients" : "") + " "
                 + certificate.describe(nowMillis)
-                + ", after which new connections fail; renew it as SECURITY.md#renewing-certificates describes"));
+                + ", after which new connections fail; renew it as docs/security.md#renewing-certificates describes"));
         Long elections = recentElections();
         if (elections != null && elections >= MANY_ELECTIONS) {
             warnings.add("the leader has changed " + elections

@@ -77,7 +77,7 @@ public final class Tls implements AutoCloseable {
     private void warnOfExpiry() {
         for (String warning : EXPIRY.dueWarnings(loaded.certificates(), System.currentTimeMillis())) {
             LOG.warn(
-                    "TLS: {}. Open connections outlive it, but new ones then fail, as at the next failover. Replace the files as SECURITY.md#renewing-certificates describes, which needs no restart: {}",
+                    "TLS: {}. Open connections outlive it, but new ones then fail, as at the next failover. Replace the files as docs/security.md#renewing-certificates describes, which needs no restart: {}",
                     warning,
                     settings.files());
         }
