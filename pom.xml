@@ -1179,6 +1179,7 @@
             <legacyMode>true</legacyMode>
             <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-examples-compare,concord-tck,concord-benchmarks,concord-test-inventory</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+            <overview>${maven.multiModuleProjectDirectory}/src/main/javadoc/overview.html</overview>
           </configuration>
         </plugin>
       </plugins>
