@@ -90,7 +90,7 @@ final class LostCommitEvictor {
         }
         region.context()
                 .warnOnce("The database has an older version of a row than region " + region.getName()
-                        + ", so the entry is evicted. After a failover or a restore, evict all regions (see docs/guarantees.md). If the row came from a replica, raise "
+                        + ", so the entry is evicted. After a failover or a restore, evict all regions (see docs/stale-reads.md). If the row came from a replica, raise "
                         + RegionSettings.PREFIX + "replica-lag");
         load.evictParts.run();
         return region.writer().evictVersion(load.key, entry.version());

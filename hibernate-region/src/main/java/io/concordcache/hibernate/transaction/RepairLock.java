@@ -57,7 +57,7 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
         long blockedMillis = 2 * store.locks().timeoutMillis();
         LOG.warn(
                 "The database has not confirmed the end of a transaction, and may still commit it. What it changed in {} is read from the database for {} ms."
-                        + " If it may commit even later, evict these regions afterwards (see docs/guarantees.md)",
+                        + " If it may commit even later, evict these regions afterwards (see docs/stale-reads.md)",
                 changes.regions().stream().map(RegionHandle::getName).toList(),
                 blockedMillis);
         if (tryAcquire(() -> false) == null) {
