@@ -105,7 +105,7 @@ class DiagnosticsIT {
         return ClientStore.connect(ClientSettings.of("concord", members).with(tls));
     }
 
-    /** Follows the steps in docs/security.md. Afterwards no node trusts the old certificates, as if they had expired. */
+    /** Follows docs/security.md. Afterwards no node trusts the old certificates, as if they had expired. */
     @Test
     void expiringCertificatesAreReportedAndRenewedWithoutAnOutage() throws Exception {
         TestCa old = new TestCa("authority", Duration.ofDays(1));

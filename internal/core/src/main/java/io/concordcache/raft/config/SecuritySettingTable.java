@@ -20,7 +20,8 @@ final class SecuritySettingTable {
                     false,
                     "Whether member and client connections use TLS 1.3. Must be the same on all members and"
                             + " clients. The TLS files are checked for changes every second. New connections use the"
-                            + " new contents; if those are invalid, the previous ones stay in use. See `docs/security.md`.")
+                            + " new contents; if those are invalid, the previous ones stay in use."
+                            + " See `docs/security.md`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
