@@ -21,61 +21,63 @@ final class ClusterSettingTable {
             "cluster.name",
             SettingType.name(),
             MemberSettings.DEFAULT_CLUSTER_NAME,
-            "The name of the cluster that the node belongs to. Nodes with different names never"
-                    + " exchange entries.");
+            "The name of the cluster that the node belongs to. Nodes with different cluster names never exchange"
+                    + " entries.");
 
     static final Setting<HostPort> LISTEN = Setting.of(
                     "listen",
                     SettingType.address().orWord("none", null),
                     null,
-                    "The address to listen on. With `none`, a member listens on its own address from the"
-                            + " member list. An embedded single node opens no port, and warns if this is set. Without"
-                            + " TLS, anyone who can reach the port can read and write entries, so only a loopback"
-                            + " address is accepted unless `plaintext` is `allowed`.")
+                    "The address on which the member accepts connections from clients and other members. With `none`, a"
+                            + " member uses its own address from the member list. Without TLS, anyone who can reach the"
+                            + " port can read and write entries. Concord then accepts only a loopback address, unless"
+                            + " `plaintext` is `allowed`. A single node inside an application opens no port, and logs a"
+                            + " warning if this is set.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> MEMBERS = Setting.of(
                     "members",
                     SettingType.members().orWord("none", null),
                     null,
-                    "The initial members of the cluster, including this one. List 1, 3, 5 or 7 members, or"
-                            + " any number if `members.voters` is a number, and use the same list on each. With"
-                            + " `none`, the node is a single node. Once the cluster exists, its log defines the"
-                            + " membership and this is only a seed list. `members.dns` and `members.file` are"
-                            + " alternatives.")
+                    "The initial members of the cluster, including this node. Use the same list on every member. It"
+                            + " must have 1, 3, 5 or 7 members, unless `members.voters` is a number. Once the cluster"
+                            + " exists, its Raft log defines the membership, and a node uses this list only to find the"
+                            + " cluster. You can set `members.dns` or `members.file` instead. An application with none"
+                            + " of the three, and without `servers`, is a single node.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<HostPort> MEMBERS_DNS = Setting.of(
                     "members.dns",
                     SettingType.address().orWord("none", null),
                     null,
-                    "A DNS name that resolves to all members, with their common port, instead of `members`."
-                            + " It is resolved at startup, for about a minute until it returns `members.count`"
-                            + " addresses. A member whose address has its own DNS name below this one, as the pods of"
-                            + " a Kubernetes StatefulSet do (`concord-0.concord.…`), is identified by that name and"
-                            + " may restart with another address. Other members are identified by their addresses; if"
-                            + " these can change, set `members.voters` to a number. A member's certificate must have"
-                            + " the name or address that identifies it.")
+                    "A DNS name that resolves to all members, with their common port, instead of `members`. At startup,"
+                            + " the node repeats the lookup for about a minute, until DNS returns `members.count`"
+                            + " addresses. If a member's address has its own DNS name under this name, Concord"
+                            + " identifies the member by that name, and the member may restart with another address."
+                            + " The pods of a Kubernetes StatefulSet have such names (`concord-0.concord.…`). Concord"
+                            + " identifies other members by their addresses. If those addresses can change, set"
+                            + " `members.voters` to a number. With TLS, a member's certificate must contain the name or"
+                            + " address that identifies the member.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> MEMBERS_FILE = Setting.of(
                     "members.file",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "A file that lists the members, one per line, instead of `members`. `#` starts a"
-                            + " comment. The file is read at each start as the seed list, so it may change while"
-                            + " members run.")
+                    "A file that lists the members, one per line, instead of `members`. `#` starts a comment. The node"
+                            + " reads the file only when it starts, so you may change the file while members run.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_COUNT = Setting.of(
                     "members.count",
                     SettingType.count("number of members", 1, 99),
                     3L,
-                    "The number of addresses to expect from `members.dns`. Addresses appear one by one"
-                            + " during a deployment, so DNS alone cannot tell when the list is complete. If"
-                            + " `members.voters` is a number, DNS may return more, or fewer once the cluster exists,"
-                            + " and a list that is still shorter after 30 s is used anyway: `memory` members"
-                            + " may bootstrap from it, but `disk` and `fsync` members only join an existing cluster.")
+                    "The number of addresses to expect from `members.dns`. Addresses appear one by one during a"
+                            + " deployment, so DNS alone cannot tell when the list is complete. If `members.voters` is"
+                            + " a number, DNS may return more addresses, or fewer once the cluster exists. In that"
+                            + " mode, a node that still has too few addresses after 30 s continues with the shorter"
+                            + " list. With `durability: memory` it may form a new cluster from that list, but with"
+                            + " `disk` or `fsync` it only joins an existing cluster.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
@@ -84,14 +86,14 @@ final class ClusterSettingTable {
                             .withAllowed("1, 3, 5 or 7")
                             .orWord("all", (long) ClusterSettings.ALL),
                     (long) ClusterSettings.ALL,
-                    "The maximum number of voting members. Must be the same on all members. A number"
-                            + " enables dynamic membership: a node that starts with the cluster's name and an empty"
-                            + " directory is admitted automatically. Members beyond this number are learners (status"
-                            + " `replica`). They serve reads from memory as voters do, and one is promoted when a"
-                            + " voter leaves or stays unreachable. With `all`, every member votes, and an operator"
-                            + " adds and removes members.")
+                    "The maximum number of voting members. It must be the same on all members. With `all`, every member"
+                            + " votes, and an operator adds and removes members. A number enables dynamic membership:"
+                            + " the cluster automatically admits a node that starts with the same `cluster.name` and an"
+                            + " empty data directory. Members beyond the number are learners, which the status shows as"
+                            + " `replica`. A learner does not vote, but serves reads from memory as a voter does. When"
+                            + " a voter leaves or stays unreachable, a learner takes its place.")
             .withTradeOffs(
-                    "With 1, losing the voter stops the cluster and may lose writes.",
+                    "With 1, losing the only voter stops the cluster and may lose writes.",
                     "Each write waits for more members.")
             .onlyFor(CLUSTER_MEMBERS);
 
@@ -99,77 +101,79 @@ final class ClusterSettingTable {
                     "members.away",
                     SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     ClusterSettings.DEFAULT_AWAY,
-                    "How long a member may be unreachable before it is replaced, if `members.voters` is a"
-                            + " number. A member that returns later rejoins and copies the data from the others. With"
-                            + " `lost-majority: start-empty`, this is how long members that have lost their data wait"
-                            + " for the others.")
+                    "How long a member may be unreachable before the cluster replaces it, if `members.voters` is a"
+                            + " number. A member that returns later joins again, and copies the data from the others."
+                            + " With `lost-majority: start-empty`, the setting has a second meaning: how long members"
+                            + " that have lost their data wait for the others before they form an empty cluster.")
             .withTradeOffs(
-                    "A restart or a pause removes the member, which must then copy all data again.",
-                    "Fault tolerance stays reduced for longer.")
+                    "After a mere restart or pause, a member has been removed and must copy all data again.",
+                    "After a real failure, the cluster tolerates fewer further failures for longer.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<LostMajorityPolicy> LOST_MAJORITY = Setting.of(
                     "lost-majority",
                     SettingType.choice("word", List.of(LostMajorityPolicy.values())),
                     LostMajorityPolicy.WAIT,
-                    "The recovery policy after a majority of the members has restarted without its data."
-                            + " `wait`: the cluster is unavailable until the others return, or until `concord members"
-                            + " recover` continues with the remaining data. `start-empty`: the members bootstrap an"
-                            + " empty cluster, and those that still have data discard it and join; the first start"
-                            + " then needs only a quorum instead of all members. Must be the same on all members."
-                            + " `start-empty` requires that `members` lists all members, and cannot be combined with"
-                            + " `members.voters`.")
+                    "What the cluster does after a majority of its members has restarted without data. The setting must"
+                            + " be the same on all members. With `wait`, the cluster is unavailable until the other"
+                            + " members return, or until you run `concord members recover` to continue with the"
+                            + " remaining data. With `start-empty`, the members form an empty cluster, and members that"
+                            + " still have data discard it and join. The cluster's very first start then also needs"
+                            + " only a quorum, instead of all members. `start-empty` requires that `members` lists all"
+                            + " members, and cannot be combined with `members.voters`.")
             .withTradeOffs(
-                    "`wait` keeps the cluster unavailable until an operator acts.",
-                    "`start-empty` loses all entries. It risks split brain if two instances with one name"
-                            + " run at once, or if an old directory reappears.")
+                    "`wait` can keep the cluster unavailable until an operator acts.",
+                    "`start-empty` loses all entries. It also risks two independent clusters (split brain) if two"
+                            + " processes run as the same member at once, or if an old data directory reappears.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<String> MEMBER = Setting.of(
                     "member",
                     SettingType.text("id or address", "a:7800 or one").orWord("none", null),
                     null,
-                    "Which of the members this node is. With `none`, it is the one member whose address"
-                            + " belongs to this machine. If `members.voters` is a number, a member that is not in the"
-                            + " list also gives its address: `d=host:7800`.")
+                    "Which of the listed members this node is, given as its id or its address. With `none`, Concord"
+                            + " selects the only member whose address belongs to this machine. If `members.voters` is a"
+                            + " number, a node that is not in the list can give both its id and its address, as in"
+                            + " `d=host:7800`.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> JOIN = Setting.of(
                     "join",
                     SettingType.bool(),
                     false,
-                    "Whether this node, starting with an empty directory, waits to be added to an existing"
-                            + " cluster. `members` then lists this node and some existing members.")
+                    "Whether this node, when it starts with an empty data directory, waits to be added to an existing"
+                            + " cluster. `members` must then list this node and some of the existing members.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> SERVERS = Setting.of(
                     "servers",
                     SettingType.members().orWord("none", null),
                     null,
-                    "The servers that this JVM connects to as a client. Equivalent to the URI"
-                            + " `concord://host:port,host:port`. A subset is enough; the client discovers the others."
-                            + " For several IPv6 addresses, write the URI as `concord:local?servers=[fd00::1]:7800,[fd00::2]:7800`.")
+                    "The servers that this JVM connects to as a client. Setting this is equivalent to using the URI"
+                            + " `concord://host:port,host:port`. You need not list all servers, because the client"
+                            + " discovers the others. To put several IPv6 addresses in a URI, write"
+                            + " `concord:local?servers=[fd00::1]:7800,[fd00::2]:7800`.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
                     "start-without-servers",
                     SettingType.bool(),
                     false,
-                    "Whether a client starts even if no server responds within `operation-timeout`. Its"
-                            + " calls then fail fast, as in any outage, until it has connected. The start still fails"
-                            + " if a server rejects the client.")
+                    "Whether a client starts even if no server responds within `operation-timeout`. Until the client"
+                            + " has connected, its cache calls fail fast, as in any outage. Startup still fails if a"
+                            + " server rejects the client.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
                     "operation-timeout",
                     SettingType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
                     MemberSettings.DEFAULT_OPERATION_TIMEOUT,
-                    "How long a cache operation may take before it fails. It also limits a client's wait"
-                            + " for a server at startup, but not a member's start. On a member, 40% of it caps the"
-                            + " election timeout of a large store.")
+                    "How long a cache operation may take before it fails. This also limits how long a client waits for"
+                            + " a server at startup, but not how long a member takes to start. A member raises its Raft"
+                            + " election timeout as the store grows, up to 40% of this setting.")
             .withTradeOffs(
-                    "Operations on a healthy node fail during a GC pause or a slow disk write, and the"
-                            + " outcome of such a write is unknown.",
+                    "Operations on a healthy node fail during a GC pause or a slow disk write. Your application cannot"
+                            + " tell whether such a write took effect.",
                     "Application threads block for this long when the node cannot respond.");
 
     static final Setting<Duration> READ_LEASE = Setting.of(
@@ -177,15 +181,16 @@ final class ClusterSettingTable {
                     SettingType.duration(Duration.ofMillis(1), Duration.ofHours(1))
                             .orWord("off", Duration.ZERO),
                     MemberSettings.DEFAULT_READ_LEASE,
-                    "The duration of a read lease, during which a member serves linearizable reads from its"
-                            + " own memory. The member renews it three times per lease period while serving reads. A"
-                            + " write waits until it has reached every lease holder. Each member uses its own setting; with"
-                            + " more than 7 voters there are no leases. With `off`, reads contact a quorum. A client"
-                            + " gets a lease for its near-cache entries from the member that it is connected to; with"
-                            + " `off` on either side, it sends each linearizable read to a member.")
+                    "The duration of a read lease, during which a node serves linearizable reads from its own memory."
+                            + " In return, each write waits until it has reached every node that holds a lease. A"
+                            + " member that serves reads renews its lease three times within this duration. Each member"
+                            + " uses its own setting. With `off`, or in a cluster of more than 7 voters, there is no"
+                            + " lease, and the member's reads contact a quorum. A client gets the lease for its near"
+                            + " cache from the member that it is connected to. If either of the two has `off`, the"
+                            + " client sends each linearizable read to a member.")
             .withTradeOffs(
                     "The lease expires during a GC pause, and reads contact a quorum until it is renewed.",
-                    "When a member or a client crashes, writes stall for this long.")
+                    "When a member or a client with a lease crashes, writes stall for this long.")
             .onlyFor(NETWORKED);
 
     static final Setting<Duration> READ_LEASE_KEEP_ALIVE = Setting.of(
@@ -193,9 +198,10 @@ final class ClusterSettingTable {
                     SettingType.duration(Duration.ofMillis(1), Duration.ofDays(1))
                             .orWord("off", Duration.ZERO),
                     MemberSettings.DEFAULT_READ_LEASE_KEEP_ALIVE,
-                    "How long a node keeps renewing its read lease after its last read. With `off`, it renews only while reads arrive.")
+                    "How long a node keeps renewing its read lease after its last read. With `off`, the node renews the"
+                            + " lease only while reads arrive.")
             .withTradeOffs(
-                    "The first read after a pause waits for a round trip or two.",
+                    "The first read after an idle period waits for one or two round trips.",
                     "Writes wait for nodes that no longer read.")
             .onlyFor(NETWORKED);
 
@@ -204,49 +210,51 @@ final class ClusterSettingTable {
                     SettingType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
                             .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
                     (long) MemberSettings.AUTO_LEVEL,
-                    "The [feature level](upgrades.md#feature-levels) to raise the store to, as soon as all"
-                            + " members support it. With `auto`, a new store starts at the newest level, and an"
-                            + " existing one keeps its level until `concord upgrade finalize`. The level never"
-                            + " decreases.")
+                    "The feature level to which Concord raises the store as soon as all members support it. With"
+                            + " `auto`, a new store starts at the newest level, and an existing store keeps its level"
+                            + " until you run `concord upgrade finalize`. The level never decreases.")
             .withTradeOffs(
-                    "Newer features are off; at level 1 a slow load can store a stale value.",
-                    "Members cannot be rolled back to a release that lacks the level.")
+                    "Newer features are off. At level 1, a slow load can cache a value that is already stale.",
+                    "You cannot roll members back to a release that lacks the level.")
             .onlyFor(STORES);
 
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(
                     "link-compression",
                     SettingType.choice("word", List.of(Compression.values())),
                     Compression.OFF,
-                    "How a member compresses the log entries, snapshots and forwarded writes that it sends"
-                            + " to other members. Useful over long distances. `lz4` needs `at.yawk.lz4:lz4-java`;"
-                            + " `zstd` compresses better but more slowly, and needs `com.github.luben:zstd-jni`. A"
-                            + " member without the library receives uncompressed data, which is logged. Use the same"
-                            + " on all members, since any can become leader. Values that `compression` has already"
-                            + " compressed gain nothing.")
+                    "How a member compresses the log entries, snapshots and forwarded writes that it sends to other"
+                            + " members. This helps when members are far apart. `lz4` needs `at.yawk.lz4:lz4-java`."
+                            + " `zstd` compresses better but more slowly, and needs `com.github.luben:zstd-jni`. If a"
+                            + " receiving member lacks the library, Concord logs this and sends it uncompressed data."
+                            + " Use the same setting on all members, because any of them can become the leader. Values"
+                            + " that a cache's `compression` setting has already compressed do not shrink further.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<HostPort> ADMIN = Setting.of(
                     "admin",
                     SettingType.address().orWord("none", null),
                     null,
-                    "The address on which `concord server` serves the console, the HTTP API, health and"
-                            + " metrics. `none` disables the admin port. A non-loopback address requires `tls.enabled`"
-                            + " and `access.file`.")
+                    "The address on which `concord server` serves the console, the HTTP API, health checks and metrics."
+                            + " With `none`, the server opens no admin port. An address other than a loopback address"
+                            + " requires `tls.enabled` and `access.file`.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<String> SHARD_NAME = Setting.of(
                     "shard.name",
                     SettingType.text("name", "b").orWord("none", null),
                     null,
-                    "The name under which this server's members register as an added shard. Needs `shard.home`.")
+                    "The name of the shard that this server belongs to, if that is not the home shard. The shard's"
+                            + " servers register under this name with the servers in `shard.home`, which you must also"
+                            + " set.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<List<Member>> SHARD_HOME = Setting.of(
                     "shard.home",
                     SettingType.members().orWord("none", null),
                     null,
-                    "Servers of the home shard, for a server of an added shard. The shard registers there, and rejoins them"
-                            + " if they have moved or lost their data.")
+                    "The servers of the home shard, if this server belongs to another shard. This server's shard"
+                            + " registers with them. It also uses this list to rejoin the home shard if the home"
+                            + " servers have moved or lost their data.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     private ClusterSettingTable() {}

@@ -11,12 +11,12 @@ public final class KnownSetting {
         this.setting = setting;
     }
 
-    /** Returns the node settings, in the order of the reference. */
+    /** Returns the node settings, in the order in which they are printed. */
     public static List<KnownSetting> ofNode() {
         return SettingTable.NODE.stream().map(KnownSetting::new).toList();
     }
 
-    /** Returns the cache settings, in the order of the reference. */
+    /** Returns the cache settings, in the order in which they are printed. */
     public static List<KnownSetting> ofCaches() {
         return SettingTable.CACHE.stream().map(KnownSetting::new).toList();
     }

@@ -18,51 +18,54 @@ final class SecuritySettingTable {
                     "tls.enabled",
                     SettingType.bool(),
                     false,
-                    "Whether member and client connections use TLS 1.3. Must be the same on all members and"
-                            + " clients. The TLS files are checked for changes every second. New connections use the"
-                            + " new contents; if those are invalid, the previous ones stay in use."
-                            + " See `docs/security.md`.")
+                    "Whether the connections of members and clients use TLS 1.3. The setting must be the same on all"
+                            + " members and clients. Concord checks the TLS files for changes every second, and uses"
+                            + " the new contents for new connections. If the new contents are invalid, it keeps using"
+                            + " the previous ones. See `docs/security.md`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
                     "tls.certificate",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "PEM file with this node's certificate, followed by its intermediate CAs. A member's"
-                            + " certificate must have the host by which others reach it as a subject alternative name,"
-                            + " and must be valid for both server and client authentication.")
+                    "A PEM file with this node's certificate, followed by the certificates of its intermediate CAs. A"
+                            + " member's certificate needs a subject alternative name for the host under which other"
+                            + " nodes reach the member. It must also be valid for both server and client"
+                            + " authentication.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEY = Setting.of(
                     "tls.key",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "PEM file with the private key of `tls.certificate`. The formats are PKCS #8 (encrypted"
-                            + " or not), PKCS #1 and SEC 1. Make it readable only by the node's account.")
+                    "A PEM file with the private key of `tls.certificate`. The supported formats are PKCS #8 (encrypted"
+                            + " or not), PKCS #1 and SEC 1. Make the file readable only by the account that runs the"
+                            + " node.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE = Setting.of(
                     "tls.keystore",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "PKCS #12 or JKS file with this node's certificate and key, instead of"
-                            + " `tls.certificate` and `tls.key`.")
+                    "A PKCS #12 or JKS file with this node's certificate and key, instead of `tls.certificate` and"
+                            + " `tls.key`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE_PASSWORD_FILE = Setting.of(
                     "tls.keystore-password-file",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "File whose first line is the password of `tls.keystore` or of an encrypted `tls.key`."
-                            + " It is also used for `tls.trust` if that is a PKCS #12 or JKS file.")
+                    "A file whose first line is the password of `tls.keystore` or of an encrypted `tls.key`. Concord"
+                            + " also uses this password for `tls.trust`, if that is a PKCS #12 or JKS file.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_KEYSTORE_PASSWORD = Setting.of(
                     "tls.keystore-password",
                     SettingType.text("password", "a password").orWord("none", null),
                     null,
-                    "The password itself, instead of `tls.keystore-password-file`. Accepted only as an"
-                            + " environment variable or in the `Properties`, because other sources could expose it.")
+                    "The password of `tls.keystore` or `tls.key`, instead of `tls.keystore-password-file`. Concord"
+                            + " accepts it only from an environment variable or from the `Properties` of the cache"
+                            + " manager, because other sources could expose it.")
             .asSecret()
             .onlyFor(NETWORKED);
 
@@ -70,41 +73,43 @@ final class SecuritySettingTable {
                     "tls.trust",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "PEM, PKCS #12 or JKS file with the trusted CA certificates. Any certificate that one"
-                            + " of these CAs has signed is accepted, so use a CA dedicated to this cluster.")
+                    "A PEM, PKCS #12 or JKS file with the trusted CA certificates. Concord accepts any certificate that"
+                            + " one of these CAs has signed, so use a CA that is dedicated to this cluster.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_CLIENT_CERTIFICATE = Setting.of(
                     "tls.client-certificate",
                     SettingType.choiceOf("word", "required", "optional"),
                     "required",
-                    "Whether clients must present a certificate. Members always present theirs to each" + " other.")
+                    "Whether clients must present a certificate. Members always present their certificates to each"
+                            + " other.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
                     "access.file",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "File that grants clients the roles to read, write and administer caches, by"
-                            + " certificate name or by token. See `docs/security.md` for the format. With `none`, every"
-                            + " client may do everything. Requires `tls.enabled`, and also applies to a server's admin"
-                            + " port. The file is reloaded when it changes. Use the same on all members.")
+                    "A file that says which clients may read, write and administer which caches. It identifies a client"
+                            + " by the name in its certificate, or by a token. See `docs/security.md` for the format."
+                            + " With `none`, every client may do everything. The file requires `tls.enabled`, and also"
+                            + " applies to a server's admin port. Concord reloads the file when it changes. Give all"
+                            + " members the same file.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> TOKEN_FILE = Setting.of(
                     "token.file",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "File whose first line is the token that this client presents to the members. Requires"
-                            + " `tls.enabled`. Read once at startup.")
+                    "A file whose first line is the token with which this client authenticates to the members. The"
+                            + " client reads the file once, at startup. A token requires `tls.enabled`.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<String> TOKEN = Setting.of(
                     "token.value",
                     SettingType.text("token", "a token").orWord("none", null),
                     null,
-                    "The token itself, instead of `token.file`. Accepted only as an environment variable or"
-                            + " in the `Properties`, because other sources could expose it.")
+                    "The client's token, instead of `token.file`. Concord accepts it only from an environment variable"
+                            + " or from the `Properties` of the cache manager, because other sources could expose it.")
             .asSecret()
             .onlyFor(Set.of(NodeRole.CLIENT));
 
@@ -112,9 +117,9 @@ final class SecuritySettingTable {
                     "limits.connections",
                     SettingType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.connections(),
-                    "The maximum number of incoming connections to a member. Further connections are closed"
-                            + " immediately. A client opens two to each member that it uses, and members open a few to"
-                            + " each other.")
+                    "The maximum number of incoming connections to a member. The member closes further connections"
+                            + " immediately. A client opens two connections to each member that it uses, and members"
+                            + " open a few to each other.")
             .withTradeOffs(
                     "Clients and other members are refused.", "Each connection takes a thread and a few hundred KB.")
             .onlyFor(CLUSTER_MEMBERS);
@@ -123,7 +128,7 @@ final class SecuritySettingTable {
                     "limits.connections-per-address",
                     SettingType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.connectionsPerAddress(),
-                    "The maximum number of incoming connections from one address.")
+                    "The maximum number of incoming connections to a member from one IP address.")
             .withTradeOffs("Clients that share an address are refused.", "One faulty host can use up all connections.")
             .onlyFor(CLUSTER_MEMBERS);
 
@@ -131,7 +136,7 @@ final class SecuritySettingTable {
                     "limits.caches",
                     SettingType.count("number of caches", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.caches(),
-                    "The maximum number of caches. The leader's setting applies.")
+                    "The maximum number of caches in the store. In a cluster, the leader's setting applies.")
             .withTradeOffs("Caches cannot be created.", "A faulty caller can fill the heap with empty caches.")
             .onlyFor(STORES);
 
@@ -139,67 +144,67 @@ final class SecuritySettingTable {
                     "plaintext",
                     SettingType.choiceOf("word", "loopback", "allowed"),
                     "loopback",
-                    "Where a member may listen without TLS. `loopback`: only on a loopback address."
-                            + " `allowed`: on any address.")
+                    "Where a member may listen without TLS. With `loopback`, it may listen only on a loopback address."
+                            + " With `allowed`, it may listen on any address.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<String>> ALLOWED_CLASSES = Setting.of(
                     "serialization.allow",
                     SettingType.classPatterns(),
                     List.of(),
-                    "Classes that are allowed in keys and values in addition to those that"
-                            + " `serialization.filter` admits. The declared types of their fields are allowed too. A"
-                            + " later source replaces the whole list.")
+                    "Further classes to allow in keys and values, in addition to the classes that"
+                            + " `serialization.filter` allows. The declared types of their fields are allowed too. If"
+                            + " several sources set this list, Concord does not merge them: the source with the highest"
+                            + " precedence replaces the whole list.")
             .withTradeOffs(
-                    "Operations with unlisted classes fail; the message names the classes.",
-                    "A class that runs code during deserialization lets anyone who can write entries attack"
-                            + " the readers; `**` disables the protection.")
+                    "If a class is missing from the list, operations with it fail, and the message names the class.",
+                    "If you allow a class that runs code during deserialization, anyone who can write entries can"
+                            + " attack the JVMs that read them. `**` disables the protection.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
                     "admin-client-certificate",
                     SettingType.choiceOf("word", "required", "optional"),
                     "optional",
-                    "Whether callers of the admin port, including health probes, must present a" + " certificate.")
+                    "Whether callers of the admin port, including health probes, must present a certificate.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
                     "serialization.filter",
                     SettingType.choice("word", List.of(FilterMode.values())),
                     FilterMode.DEFAULT,
-                    "Which classes are allowed in keys and values without being listed in"
-                            + " `serialization.allow`. `strict`: the declared key and value types of the caches, the"
-                            + " declared types of their fields, and harmless JDK classes. `default`: also subclasses"
-                            + " of those types, plain data classes whose bytecode shows that deserializing them runs"
-                            + " no other code, and common library collections; for a single node, see"
-                            + " `serialization.single-node`. `off`: every class. `warn`: every class, with one warning"
-                            + " for each that `default` would reject.")
+                    "Which classes are allowed in keys and values without being listed in `serialization.allow`."
+                            + " `strict` allows the declared key and value types of the caches, the declared types of"
+                            + " their fields, and harmless JDK classes. `default` also allows subclasses of those"
+                            + " types, the collections of common libraries, and plain data classes, whose bytecode"
+                            + " shows that deserializing them runs no other code. On a single node,"
+                            + " `serialization.single-node` relaxes `default`. `off` allows every class. `warn` also"
+                            + " allows every class, but logs one warning for each class that `default` would reject.")
             .withTradeOffs(
-                    "`strict` rejects the application's own classes until they are declared or allowed.",
-                    "With `off` or `warn`, anyone who can write entries can run code in every JVM that"
-                            + " reads them.")
+                    "`strict` rejects your application's own classes until you declare or allow them.",
+                    "With `off` or `warn`, anyone who can write entries can run code in every JVM that reads them.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<SingleNodeFilterMode> SINGLE_NODE_FILTER = Setting.of(
                     "serialization.single-node",
                     SettingType.choice("word", List.of(SingleNodeFilterMode.values())),
                     SingleNodeFilterMode.WARN,
-                    "How a single node, whose entries all come from its own JVM, treats a class that"
-                            + " `serialization.filter=default` would reject in a cluster. `warn`: stores it and logs"
-                            + " one warning per class. `reject`: rejects it as a cluster does; use this in tests.")
+                    "What a single node does with a class that `serialization.filter=default` would reject in a"
+                            + " cluster. A single node can be more lenient, because all its entries come from its own"
+                            + " JVM. With `warn`, it stores the object and logs one warning per class. With `reject`,"
+                            + " it rejects the object as a cluster would, which is what you want in tests.")
             .onlyFor(Set.of(NodeRole.SINGLE_NODE));
 
     static final Setting<Long> MAX_DEPTH = Setting.of(
                     "serialization.max-depth",
                     SettingType.count("number of objects", 20, 100_000),
                     (long) StandardMarshaller.DEFAULT_MAX_DEPTH,
-                    "The maximum nesting depth of objects in a key, a value or a session attribute. A"
-                            + " collection counts as one level, so a many-to-many graph needs up to three per entity."
-                            + " Use the same on all nodes; release 0.2.0 reads up to 90. Hibernate regions always use"
-                            + " the default.")
+                    "The maximum nesting depth of objects in a key, a value or a session attribute. A collection counts"
+                            + " as one level, so entities with many-to-many associations need up to three levels each."
+                            + " Set the same depth on all nodes. Hibernate regions always use the default.")
             .withTradeOffs(
-                    "Deep graphs are rejected.",
-                    "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` when you exceed the" + " default.")
+                    "Concord rejects deeply nested objects.",
+                    "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` if you exceed the default.")
             .onlyFor(APPLICATIONS);
 
     private SecuritySettingTable() {}

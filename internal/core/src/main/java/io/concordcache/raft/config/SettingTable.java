@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists all settings and finds them by key. To add one, define it in the table of its topic, and add it here, to
- * the record that carries it, and to the tests' {@code SettingSamples}.
+ * the record that carries it, and to the tests' {@code SettingSamples} and {@code settings.template}.
  */
 final class SettingTable {
     static final String PROPERTY_PREFIX = "concord.";

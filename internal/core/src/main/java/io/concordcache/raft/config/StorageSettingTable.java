@@ -19,35 +19,36 @@ final class StorageSettingTable {
                     "durability",
                     SettingType.choice("word", List.of(Durability.values())),
                     Durability.MEMORY,
-                    "Which failures the entries survive. `memory`: none; a single node loses them when its"
-                            + " last cache manager closes, and a cluster when a majority of its members has stopped. A"
-                            + " running member of a `memory` cluster also keeps its entries in temporary files, in"
-                            + " `/dev/shm` or `java.io.tmpdir`. `disk`: a process crash. `fsync`: a power loss; each"
-                            + " write waits for the disk. `disk` and `fsync` require `directory`; `memory` forbids it.")
+                    "Which failures the entries survive. With `memory`, a single node loses its entries when its last"
+                            + " cache manager closes, and a cluster loses them when a majority of its members has"
+                            + " stopped. Despite the name, a running member of such a cluster also keeps its entries in"
+                            + " temporary files, in `/dev/shm` or `java.io.tmpdir`. With `disk`, the entries survive a"
+                            + " process crash. With `fsync`, they also survive a power loss, because each write waits"
+                            + " for the disk. You must set `directory` for `disk` and `fsync`, and must not set it for"
+                            + " `memory`.")
             .withTradeOffs(
-                    "`memory` loses all entries when the process exits; `disk` may lose the last writes on"
-                            + " power loss.",
-                    "`fsync` adds the disk's latency to every write, from tenths of a millisecond to tens"
-                            + " of milliseconds.")
+                    "`disk` may lose the last writes in a power loss.",
+                    "`fsync` adds the disk's latency to every write, from tenths of a millisecond to tens of"
+                            + " milliseconds.")
             .onlyFor(STORES);
 
     static final Setting<Path> DIRECTORY = Setting.of(
                     "directory",
                     SettingType.directory().orWord("none", null),
                     null,
-                    "The data directory for the log and the snapshots. It is created if missing, and each"
-                            + " node needs its own. Requires durability `disk` or `fsync`. For a directory named"
-                            + " `none`, write `./none`.")
+                    "The data directory for the Raft log and the snapshots. Each node needs its own directory, and"
+                            + " creates it if it is missing. `durability` must be `disk` or `fsync`. For a directory"
+                            + " named `none`, write `./none`.")
             .onlyFor(STORES);
 
     static final Setting<Long> SNAPSHOT_ENTRIES = Setting.of(
                     "snapshot.entries",
                     SettingType.count("number of log entries", 1, 1_000_000_000),
                     SnapshotTriggers.DEFAULT.entries(),
-                    "The number of applied log entries after which a snapshot is taken and the log is"
-                            + " compacted. Whichever of the three snapshot limits is reached first triggers the"
-                            + " snapshot. A limit left at its default triggers one only if that halves what a restart"
-                            + " must read: the last snapshot plus the log.")
+                    "The number of applied log entries after which the node takes a snapshot and compacts its log. Of"
+                            + " the three `snapshot` settings, the first whose limit is reached triggers the snapshot."
+                            + " If you leave a limit at its default, the node skips the snapshot unless it would halve"
+                            + " the data that a restart must read (the last snapshot plus the log).")
             .withTradeOffs(
                     "The node spends its time writing snapshots, each of which holds all entries.",
                     "The log grows, and a restart takes longer to replay it.")
@@ -57,11 +58,11 @@ final class StorageSettingTable {
                     "snapshot.bytes",
                     SettingType.size(64 * KB, 64 * GB),
                     SnapshotTriggers.DEFAULT.bytes(),
-                    "The log growth after which a snapshot is taken. The log must also have grown by at"
-                            + " least the size of the last snapshot. At its default, the same condition applies as for"
-                            + " `snapshot.entries`.")
+                    "The growth of the log after which the node takes a snapshot. The log must also have grown by at"
+                            + " least the size of the last snapshot. With the default, the node may skip the snapshot,"
+                            + " as described for `snapshot.entries`.")
             .withTradeOffs(
-                    "As for `snapshot.entries`.",
+                    "The node spends its time writing snapshots.",
                     "The log fills the disk, or memory if the temporary directory is a tmpfs.")
             .onlyFor(STORES);
 
@@ -69,19 +70,20 @@ final class StorageSettingTable {
                     "snapshot.interval",
                     SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     SnapshotTriggers.DEFAULT.interval(),
-                    "The time after which a snapshot is taken if anything was written since the last one."
-                            + " At its default, the same condition applies as for `snapshot.entries`.")
+                    "The time after which the node takes a snapshot, if anything was written since the last snapshot."
+                            + " With the default, the node may skip the snapshot, as described for `snapshot.entries`.")
             .withTradeOffs(
-                    "As for `snapshot.entries`.", "A node with few writes replays a longer log when it restarts.")
+                    "The node spends its time writing snapshots.",
+                    "A node with few writes replays a longer log when it restarts.")
             .onlyFor(STORES);
 
     static final Setting<Long> KEY_LIMIT = Setting.of(
                     "limits.key",
                     SettingType.size(64, MB),
                     (long) SizeLimits.DEFAULT.keyBytes(),
-                    "The maximum size of a serialized key. A larger key is rejected before anything is"
-                            + " written. At most half of `limits.log-entry`. Each node checks its own writes, as for"
-                            + " `limits.value`.")
+                    "The maximum size of a serialized key. Concord rejects a larger key before it writes anything. The"
+                            + " limit can be at most half of `limits.log-entry`. Each node checks only its own writes,"
+                            + " as described for `limits.value`.")
             .withTradeOffs(
                     "Operations with legitimate keys fail.",
                     "A faulty caller can fill the heap and the log with large keys.");
@@ -90,21 +92,22 @@ final class StorageSettingTable {
                     "limits.value",
                     SettingType.size(KB, 128 * MB),
                     (long) SizeLimits.DEFAULT.valueBytes(),
-                    "The maximum size of a stored value. A larger value is rejected before anything is"
-                            + " written. Each node checks its own writes: a server checks those of its HTTP API, but"
-                            + " not those of its clients. Use the same on all nodes.")
+                    "The maximum size of a stored value. Concord rejects a larger value before it writes anything. Each"
+                            + " node checks only its own writes: a server checks the writes through its HTTP API, but"
+                            + " not the writes of its clients. So set the same limit on all nodes.")
             .withTradeOffs(
                     "Operations with legitimate values fail.",
-                    "One huge value delays all operations behind it and takes several times its size in" + " memory.");
+                    "One huge value delays all later operations, and takes several times its size in memory.");
 
     static final Setting<MemoryLimit> MEMORY_MAX = Setting.of(
                     "memory.max",
                     SettingType.memory(4 * MB).orWord("auto", MemoryLimit.AUTO),
                     MemoryLimit.AUTO,
-                    "The heap budget of the store for entries, near caches and buffers. Near the budget,"
-                            + " entries of bounded caches are evicted; at the budget, writes that add data are"
-                            + " refused. The lowest budget of all members applies. `auto` is 65% of the heap on a"
-                            + " member and 20% on a client, shared by the stores of a JVM.")
+                    "How much heap the store may use for entries, near caches and buffers. Near this budget, Concord"
+                            + " evicts entries from the caches that have a `max-entries` or `max-bytes` bound. At the"
+                            + " budget, it refuses writes that add data. In a cluster, the lowest budget of all members"
+                            + " applies. `auto` is 65% of the heap on a member, and 20% on a client. If a JVM runs"
+                            + " several stores, they share that amount.")
             .withTradeOffs(
                     "Entries are evicted before they are used again, or writes are refused.",
                     "The JVM spends its time in GC or runs out of memory, sooner if it also runs an application.");
@@ -113,11 +116,11 @@ final class StorageSettingTable {
                     "limits.log-entry",
                     SettingType.size(64 * KB, 4 * MB - KB),
                     (long) SizeLimits.DEFAULT.logEntryBytes(),
-                    "The maximum size of an entry of the replicated log. Larger writes are split into"
-                            + " chunks. The transport limits it to less than 4MB.")
+                    "The maximum size of an entry in the Raft log. Concord splits a larger write into chunks. The"
+                            + " transport between members requires a limit below 4MB.")
             .withTradeOffs(
                     "Large values and bulk operations take many log entries.",
-                    "One log entry delays the small ones behind it for longer.");
+                    "A large log entry delays the small entries behind it for longer.");
 
     private StorageSettingTable() {}
 }

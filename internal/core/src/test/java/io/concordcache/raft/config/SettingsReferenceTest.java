@@ -9,8 +9,6 @@ import org.junit.jupiter.api.Test;
 
 class SettingsReferenceTest {
     private static final Path PAGE = Path.of("..", "..", "docs", "settings.md");
-    private static final String COMMAND = "mvn -pl internal/core test -Dtest=SettingsReferenceTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.reference.write=true";
 
     @Test
     void thePageMatchesTheTable() throws IOException {
@@ -19,10 +17,15 @@ class SettingsReferenceTest {
             Files.writeString(PAGE, SettingsReference.markdown());
         }
         assertThat(PAGE)
-                .as("docs/settings.md is generated; regenerate it with: " + COMMAND)
+                .as("docs/settings.md is generated; regenerate it with: " + SettingsReference.COMMAND)
                 .exists();
         assertThat(Files.readString(PAGE))
-                .as("docs/settings.md is generated; regenerate it with: " + COMMAND)
+                .as("docs/settings.md is generated; regenerate it with: " + SettingsReference.COMMAND)
                 .isEqualTo(SettingsReference.markdown());
+    }
+
+    @Test
+    void theTemplateHasOneSectionForEachSetting() throws IOException {
+        assertThat(SettingsReference.describedKeys()).containsExactlyInAnyOrderElementsOf(SettingTable.keys("NAME"));
     }
 }
