@@ -59,9 +59,11 @@ class SpringBootTest {
 
     @Test
     void springsAnnotationsUseTheSameCacheInBothApplications(@TempDir Path directory) throws IOException {
-        Map<String, String> both = shared(directory);
-        try (ConfigurableApplicationContext a = ManualApplication.start(both);
-                ConfigurableApplicationContext b = ManualApplication.start(both)) {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        Map<String, String> database = Map.of("spring.datasource.url", url);
+        try (Members members = new Members(directory);
+                ConfigurableApplicationContext a = ManualApplication.startClient(members.servers(), database);
+                ConfigurableApplicationContext b = ManualApplication.startClient(members.servers(), database)) {
             Quotes here = a.getBean(Quotes.class);
             Quotes there = b.getBean(Quotes.class);
             here.forget("tea");
