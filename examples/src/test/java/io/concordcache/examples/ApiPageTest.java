@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The API page, the build's API list and the sources agree. */
+/** The API page, the build's API list and the sources agree, and the Javadoc's examples are code that tests run. */
 class ApiPageTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final String PREFIX = "io.concordcache.";
@@ -28,6 +28,15 @@ class ApiPageTest {
             "raft-backend",
             "server",
             "spring-boot-starter");
+
+    /** The types with which users begin, and whose class comments must have an example. */
+    private static final List<String> TYPES_WITH_EXAMPLES = List.of(
+            "annotations.ComputeOnce",
+            "hibernate.CacheReport",
+            "jcache.ConcordCache",
+            "jcache.ConcordCacheManager",
+            "jcache.ConcordCachingProvider",
+            "jcache.ConcordConfiguration");
 
     private static List<String> matches(String regex, String text) {
         return Pattern.compile(regex)
@@ -63,6 +72,28 @@ class ApiPageTest {
                 .filter(Files::exists)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no published module has " + type)));
+    }
+
+    /** Returns the lines of each preformatted block in the class comment of a type. */
+    private static List<List<String>> examplesOf(String type) throws IOException {
+        String source = source(type);
+        String header = source.substring(0, source.indexOf("\npublic "));
+        return matches("(?s)<pre>(?:\\{@code)?(.*?)\\}?</pre>", header).stream()
+                .map(block -> block.replaceAll("(?m)^ \\*", "").replace("&#64;", "@"))
+                .map(ExampleSources::snippet)
+                .toList();
+    }
+
+    @Test
+    void javadocExamplesAppearInTheExamples() throws IOException {
+        ExampleSources sources = new ExampleSources(ROOT, List.of("examples"));
+        for (String type : TYPES_WITH_EXAMPLES) {
+            assertThat(examplesOf(PREFIX + type))
+                    .as("the class comment of %s must show code from a file under examples", type)
+                    .isNotEmpty()
+                    .noneMatch(List::isEmpty)
+                    .allMatch(sources::contains);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.CacheEventGapListener;
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.jcache.Load;
 import java.net.URI;
@@ -32,7 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples of docs/jcache.md. {@link ReadmeTest} checks that the page shows these lines. */
+/**
+ * Runs the examples of docs/jcache.md and of the Javadoc. {@link ReadmeTest} and {@link ApiPageTest} check that those
+ * examples consist of these lines.
+ */
 @Timeout(120)
 class JCacheGuideTest {
     private final Map<String, Integer> database = new ConcurrentHashMap<>(Map.of("tea", 3, "milk", 1));
@@ -224,6 +228,16 @@ class JCacheGuideTest {
 
         assertThat(stored.toCompletableFuture().join()).isTrue();
         assertThat(prices.get("tea")).isEqualTo(3);
+    }
+
+    @Test
+    void theManagerListsItsCachesAndSettings() {
+        ConcordCacheManager concord = manager.unwrap(ConcordCacheManager.class);
+        Set<String> names = concord.clusterCacheNames(); // also the caches of other applications
+        String settings = concord.describeSettings(); // each setting with its origin
+
+        assertThat(names).containsExactly("prices");
+        assertThat(settings).contains("cluster.name = ");
     }
 
     private CompletionStage<Integer> fetchPrice(String item) {

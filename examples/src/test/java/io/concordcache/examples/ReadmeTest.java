@@ -1,5 +1,6 @@
 package io.concordcache.examples;
 
+import static io.concordcache.examples.ExampleSources.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
@@ -11,7 +12,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -52,13 +52,6 @@ class ReadmeTest {
                 .toList();
     }
 
-    /** Strips indentation and blank lines, so that only the code is compared. */
-    private static String lines(String text) {
-        return String.join(
-                "\n",
-                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList());
-    }
-
     private static String read(Path path) {
         try {
             return Files.readString(path);
@@ -67,42 +60,21 @@ class ReadmeTest {
         }
     }
 
-    /** Returns whether the source contains all lines of the snippet in order, possibly with others in between. */
-    private static boolean has(List<String> source, List<String> snippet) {
-        int next = 0;
-        for (String line : source) {
-            if (next < snippet.size() && line.equals(snippet.get(next))) {
-                next++;
-            }
-        }
-        return next == snippet.size();
-    }
-
     @Test
     void manualSnippetsAppearInTheExamples() throws IOException {
-        List<List<String>> sources = new ArrayList<>();
-        for (String directory : SOURCES) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
-                files.filter(path -> path.toString().matches(".*\\.(java|xml|kts)")
-                                && !ROOT.relativize(path).toString().contains("target"))
-                        .forEach(path -> sources.add(lines(read(path)).lines().toList()));
-            }
-        }
+        ExampleSources sources = new ExampleSources(ROOT, SOURCES);
         assertThat(pages())
                 .contains(START)
                 .allSatisfy(page -> assertThat(snippets(page))
                         .as("the code of %s must be in a file under %s", page, SOURCES)
-                        .allMatch(snippet -> sources.stream().anyMatch(source -> has(source, snippet))));
+                        .allMatch(sources::contains));
     }
 
     /** Returns the lines of each code block, except comments that begin with an ellipsis and stand for omitted code. */
     private static List<List<String>> snippets(String page) {
         return Stream.of("java", "xml", "kotlin")
                 .flatMap(language -> blocks(page, language).stream())
-                .map(block -> lines(block)
-                        .lines()
-                        .filter(line -> !line.startsWith("// ..."))
-                        .toList())
+                .map(ExampleSources::snippet)
                 .toList();
     }
 

@@ -11,6 +11,13 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 /**
  * The hits, misses by reason, and verified and wrong hits of one session factory since its start; see {@code docs/hibernate.md}.
  * Immutable.
+ *
+ * <p>With {@code hibernate.cache.concord.verify} set, Concord compares cache hits with the database. This call at the
+ * end of a test suite throws if any hit was wrong, or if no hit of the entity {@code Country} was compared:
+ *
+ * <pre>{@code
+ * CacheReport.of(entityManagerFactory).requireVerified(Country.class.getName());
+ * }</pre>
  */
 public final class CacheReport {
     private final UsageSnapshot usage;

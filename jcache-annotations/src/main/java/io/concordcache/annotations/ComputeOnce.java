@@ -13,6 +13,16 @@ import java.lang.annotation.Target;
  *
  * <p>Waiting calls receive the cached result, or the exception of the call that ran the method. A call that is still
  * waiting at the deadline runs the method itself.
+ *
+ * <p>In this example, concurrent misses for one item call the service once in the whole cluster:
+ *
+ * <pre>
+ * &#64;CacheResult
+ * &#64;ComputeOnce(scope = ComputeOnce.Scope.CLUSTER)
+ * public Quote quoteOnce(String item) {
+ *     return askTheSlowService(item);
+ * }
+ * </pre>
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -48,6 +48,16 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code cache.unwrap(ConcordCache.class)} gives access to the extensions: per-entry TTL, versions and asynchronous
  * calls.
  *
+ * <p>This example loads a missing price, and removes it from the cache when it changes in the database:
+ *
+ * <pre>{@code
+ * ConcordCache<String, Integer> prices = cache.unwrap(ConcordCache.class);
+ * Integer price = prices.get("tea", item -> database.get(item));
+ *
+ * database.put("tea", 4);
+ * prices.remove("tea"); // after the database commit
+ * }</pre>
+ *
  * <p>With read-through, only one thread in this JVM loads a key; other threads that miss it wait for that load and
  * share its result. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any
  * node, after the load began. This requires feature level 2 or higher, as new stores have.

@@ -59,6 +59,14 @@ import org.jspecify.annotations.Nullable;
  * opens one that another node created, {@link #destroyCache} destroys one for all nodes, and {@link #close} affects
  * only this manager. Opening a cache applies the settings of this node and of its server to the cache's bounds and TTL.
  * Thread-safe.
+ *
+ * <p>Unwrap a standard {@link CacheManager} to reach Concord's additional methods:
+ *
+ * <pre>{@code
+ * ConcordCacheManager concord = manager.unwrap(ConcordCacheManager.class);
+ * Set<String> names = concord.clusterCacheNames(); // also the caches of other applications
+ * String settings = concord.describeSettings(); // each setting with its origin
+ * }</pre>
  */
 public final class ConcordCacheManager implements CacheManager, StoreHolder, SettingsHolder {
     private static final AtomicInteger COUNTER = new AtomicInteger();

@@ -29,6 +29,16 @@ import org.jspecify.annotations.Nullable;
  * The JCache provider (JSR-107 chapter 2), discovered through {@code ServiceLoader}. The default manager runs a single,
  * non-persistent node in this JVM; see {@code docs/settings.md} for URIs and settings. Store-by-reference is not
  * supported, because the store is replicated and holds bytes. Thread-safe.
+ *
+ * <p>If Concord is the only JCache provider on the class path, an application need not name this class:
+ *
+ * <pre>{@code
+ * try (CacheManager manager = Caching.getCachingProvider().getCacheManager()) {
+ *     Cache<String, Integer> visits = manager.createCache(
+ *             "visits", new MutableConfiguration<String, Integer>().setTypes(String.class, Integer.class));
+ *     visits.put("anna", 1);
+ * }
+ * }</pre>
  */
 public final class ConcordCachingProvider implements CachingProvider {
     /**

@@ -30,6 +30,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Types, bounds and expiry by a standard policy are shared by all nodes that open the cache. The loader, writer,
  * listeners, statistics and management apply only to this JVM.
+ *
+ * <p>This example creates a cache whose entries expire ten minutes after their last write:
+ *
+ * <pre>{@code
+ * Cache<String, Integer> cache = manager.createCache(
+ *         "prices",
+ *         ConcordConfiguration.builder(String.class, Integer.class)
+ *                 .maxEntries(100_000)
+ *                 .timeToLive(Duration.ofMinutes(10))
+ *                 .build());
+ * }</pre>
  */
 public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K, V> {
     private static final long serialVersionUID = 1;
