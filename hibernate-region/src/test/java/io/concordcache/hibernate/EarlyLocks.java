@@ -12,7 +12,12 @@ import java.util.concurrent.atomic.LongAdder;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
-/** Provokes and counts the locks that are sent with a statement. Thread-safe. */
+/**
+ * Provokes and counts the locks that are sent with a statement. Thread-safe.
+ *
+ * <p>A random workload would teach the {@code CommitPredictor} not to lock early. So the interleaved tests and the
+ * stress tests use this class to erase its wrong predictions.
+ */
 public final class EarlyLocks {
     private final LongAdder count = new LongAdder();
 

@@ -7,7 +7,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What writes cost on an ordinary mapping, compared with the cheapest Ehcache setup that answers correctly. */
+/**
+ * What writes cost on an ordinary mapping, compared with the cheapest Ehcache setup that answers correctly.
+ *
+ * <p>The test runs a whole workload, on H2, PostgreSQL, MariaDB and MySQL.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OrdinaryContract {
     /** Set by the subclass before all tests. */

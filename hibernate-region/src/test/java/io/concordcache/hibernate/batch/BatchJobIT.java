@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A million inserts, and then as many updates, commit in a small heap. Prints their CPU time and Ehcache's, which needs a larger heap. */
+/**
+ * A million inserts, and then as many updates, commit in a small heap. Prints their CPU time and Ehcache's, which needs
+ * a larger heap.
+ *
+ * <p>The heap has 256 MB.
+ */
 @Tag("system")
 @Tag("long")
 class BatchJobIT {

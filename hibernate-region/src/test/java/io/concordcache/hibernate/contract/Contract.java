@@ -27,7 +27,10 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
  * Base class of the tests for what Hibernate's manual and Javadoc promise of a second-level cache. Each test runs
- * against Concord and against Hibernate's own test cache; {@code CONTRIBUTING.md} lists the deliberate differences.
+ * against Concord and against Hibernate's own test cache; {@code docs/testing.md} lists the deliberate differences.
+ *
+ * <p>The tests run with Hibernate 7.4 and 6.6, on a single node and on a member of three. {@code ClientContractTest}
+ * runs them on a client.
  */
 @ParameterizedClass
 @ArgumentsSource(Contract.Providers.class)

@@ -38,7 +38,13 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.hibernate.Session;
 
-/** A write, and the page that it may change. Each has two owners of its own: {@code id} and {@code id + 1}. */
+/**
+ * A write, and the page that it may change. Each has two owners of its own: {@code id} and {@code id + 1}.
+ *
+ * <p>Each kind of write has a constant here. {@code WriteCostContract} limits the selects that the write causes, on a
+ * single node and on a client. {@code WriteSafeguardTest} removes the part of the soft lock that the write needs, and
+ * expects a stale page.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
 enum Write {
     EDIT_CHILD(Page.LINES, Safeguard.NONE, 0, (app, id) -> app.write(s -> s.find(Line.class, id).note = "x")),

@@ -25,7 +25,22 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** With the cache, an application gets the same answers and stores the same rows as without it. */
+/**
+ * With the cache, an application gets the same answers and stores the same rows as without it.
+ *
+ * <p>The test runs the same random transactions, one at a time, without a cache and through two session factories that
+ * share Concord. It compares every result and the final rows, and shrinks a failure to a few steps.
+ * {@code -Ddifferential.omit} leaves out the named operations.
+ *
+ * <p>Each mapping of {@code Model} runs on a single node. The fully cacheable mappings also run on members and clients
+ * with H2, and on a member and a client with PostgreSQL, where plain SQL and an application without a cache write too.
+ * The gate divides the mappings among these three deployments, and the long tier runs all mappings in each.
+ * {@code tests/run differential} runs over 100,000 transactions, a third with each Hibernate version.
+ *
+ * <p>{@code Probes} adds each query shape, stored procedure, hint and history read, and {@code Rollbacks} adds edits in
+ * place and early commits. Two mappings have values and ids with transient and inherited fields; {@code LostFieldsTest}
+ * puts such values into each kind of attribute and key.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
 @WithoutReadTimeout

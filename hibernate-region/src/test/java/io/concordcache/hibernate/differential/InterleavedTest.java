@@ -16,7 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Interleaved transactions leave nothing stale in the cache. {@link InterleavedIT} has all mappings and more seeds. */
+/**
+ * Interleaved transactions leave nothing stale in the cache. {@link InterleavedIT} has all mappings and more seeds.
+ *
+ * <p>Other transactions write, and readers warm the cache, between the steps of a transaction and just before its
+ * statements. {@code tests/run interleaved} runs many seeds, also on PostgreSQL. Like {@code tests/run move-stress}, it
+ * also runs beside earlier releases, and must detect a {@code LockCanary}. On clients, one node has
+ * {@code await-unlock=true}. See docs/faults.md.
+ */
 @Tag("slow")
 @ExtendWith(QuietHibernate.class)
 class InterleavedTest {

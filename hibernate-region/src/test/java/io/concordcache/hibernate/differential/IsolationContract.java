@@ -20,7 +20,16 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** At each isolation level, overlapping transactions read, fail and commit as they do without a cache. */
+/**
+ * At each isolation level, overlapping transactions read, fail and commit as they do without a cache.
+ *
+ * <p>The test runs a schedule of two transactions without a cache and with Concord, and compares every read and
+ * failure. At MySQL's REPEATABLE READ a hit can precede the snapshot, so there each transaction begins with a query.
+ * Without that query, a single node must be right whenever Ehcache is.
+ *
+ * <p>The canary sets {@code isolation=ignore}. The gate runs one mapping, and {@code tests/run isolation} runs all
+ * mappings on each database server.
+ */
 abstract class IsolationContract extends OutcomeContract {
     private static final long FIRST_SEED = Seeds.of("interleaved.first", 0);
 

@@ -26,7 +26,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Transactions that begin with a write fail, block, read and store as they do without a cache. */
+/**
+ * Transactions that begin with a write fail, block, read and store as they do without a cache.
+ *
+ * <p>The test compares their exceptions, lock waits, sums and final rows. The transactions get no cache hits, so each
+ * difference comes from Concord's own SQL. A statement that would wait for a lock fails instead. {@code SelectHazard}
+ * has examples. In the canaries, the connections falsely report READ COMMITTED.
+ *
+ * <p>The gate runs PostgreSQL at SERIALIZABLE, MariaDB with and without {@code innodb_snapshot_isolation}, and embedded
+ * Derby, whose selects take locks.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietHibernate.class)
 abstract class OutcomeContract {

@@ -21,7 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verifying every hit changes no answer, and reports a wrong hit only if a safeguard is missing. */
+/**
+ * Verifying every hit changes no answer, and reports a wrong hit only if a safeguard is missing.
+ *
+ * <p>The gate checks three mappings. The long tier checks all mappings, and interleaved transactions. Verification must
+ * report the canaries of this test, of {@code VerifyStressIT} and of {@code WriteSafeguardTest}.
+ */
 @Tag("slow")
 @ExtendWith(QuietHibernate.class)
 class VerifiedDifferentialTest {

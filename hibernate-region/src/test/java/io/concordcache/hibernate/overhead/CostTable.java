@@ -16,7 +16,17 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The committed costs of ordinary operations. The tests of several modules share the file, each with its own setups. */
+/**
+ * The committed costs of ordinary operations. The tests of several modules share the file, each with its own setups.
+ *
+ * <p>The table has what an operation costs the calling thread, on a single node and on a client: allocated bytes, stack
+ * walks including exceptions, encoded keys, and encoded and decoded values. With Spring Boot 3.5, only stack walks are
+ * compared. Work on other threads is not counted; {@code benchmarks/run --hibernate} includes it.
+ *
+ * <p>Nothing is timed. A child JVM runs with an agent that counts calls, and without C2, whose escape analysis would
+ * remove allocations. A cost is the median of 41 runs, and has risen only if three JVMs agree. See "Costs" in
+ * docs/testing.md.
+ */
 public final class CostTable {
     private static final String REWRITE = "differential.rewrite";
     private static final int MAX_FORKS = 3;

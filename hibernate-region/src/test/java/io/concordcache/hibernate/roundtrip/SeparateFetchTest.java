@@ -40,7 +40,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Counts the SQL and the requests for owners whose eager associations Hibernate loads with statements of their own. */
+/**
+ * Counts the SQL and the requests for owners whose eager associations Hibernate loads with statements of their own.
+ *
+ * <p>It compares eager subselect fetching and batch fetching with Ehcache.
+ */
 @Tag("slow")
 @WithoutReadTimeout
 class SeparateFetchTest {

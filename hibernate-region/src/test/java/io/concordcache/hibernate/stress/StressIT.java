@@ -26,6 +26,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Four applications read and write at random on one database and one cache, while they are killed, suspended and
  * partitioned from each other (but not from the database), their clocks jump and their calls fail. Every read must
  * match a state of the database. Needs root and {@code ip} for the partitions.
+ *
+ * <p>Three applications are members and one is a client; two of them have {@code await-unlock=true}. They read by id,
+ * natural id, query, collection and refresh. They write through ordinary and stateless sessions and with bulk and
+ * native statements, including rollbacks and failing statements. A read must return a state that the database had
+ * during that read, or at REPEATABLE READ during its session.
+ *
+ * <p>Applications are killed at random times, between the steps of a transaction (soft lock, commit, unlock), and with
+ * a lock or an unlock in flight. Partitions apply in either direction, and wall clocks jump by up to an hour.
+ *
+ * <p>The test must detect five canaries: one omits the soft locks, one commits before its lock is acknowledged, one
+ * relies on an expired standing lock, one accepts late loads, and one sets {@code replica-lag=0s}. The gate runs 30
+ * seconds on PostgreSQL. The long tier runs the canaries, restarts of a server without a disk, a lagging replica, and
+ * MySQL and PostgreSQL in turn. See docs/faults.md.
  */
 @Tag("system")
 class StressIT {

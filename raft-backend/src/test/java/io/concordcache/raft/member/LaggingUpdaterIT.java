@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A member whose replica is up to date, but whose Ratis updater is not, cannot apply the first entry of a new term. Each scenario
  * begins again if a busy machine has caused an election in it.
+ *
+ * <p>The test holds the updater back during a start and during a transfer of leadership.
  */
 @Timeout(180)
 @Tag("slow")

@@ -34,7 +34,7 @@ public final class InventoryCheck {
                     "These tests are in the tier '%s', but '%s' has not run them:%n", tier.label(), tier.command());
             result.missing().forEach(test -> System.err.println("  " + test));
             System.err.println(
-                    "Check their class names, tags and conditions: see \"The inventory\" in CONTRIBUTING.md.");
+                    "Check their class names, tags and conditions: see \"The inventory\" in docs/testing.md.");
             System.exit(1);
         }
         System.out.printf("All %d tests of the tier '%s' have run.%n", result.tests(), tier.label());

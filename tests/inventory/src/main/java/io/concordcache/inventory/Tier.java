@@ -3,7 +3,7 @@ package io.concordcache.inventory;
 import java.util.Locale;
 import java.util.Set;
 
-/** A set of tests that one command must run; see "Test tiers" in CONTRIBUTING.md. */
+/** A set of tests that one command must run; see "Test tiers" in docs/testing.md. */
 enum Tier {
     DEFAULT("mvn verify"),
     FULL("mvn verify -Pfull"),

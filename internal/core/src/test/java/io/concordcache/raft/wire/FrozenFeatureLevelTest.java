@@ -36,7 +36,7 @@ class FrozenFeatureLevelTest {
 
     private static String needsNextLevel(Object addition) {
         return "feature level " + FROZEN_LEVEL + " is released and frozen, so " + addition + " needs level "
-                + (FROZEN_LEVEL + 1) + ", and golden bytes of that level; see \"Formats\" in CONTRIBUTING.md";
+                + (FROZEN_LEVEL + 1) + ", and golden bytes of that level; see \"Formats\" in docs/releases.md";
     }
 
     private static List<Object> constants(String enumName) throws ClassNotFoundException {
