@@ -66,7 +66,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Tags of the tests outside the default tier; see "Test tiers" in CONTRIBUTING.md. -->
+    <!-- Tags of the tests outside the default tier; see "Test tiers" in docs/testing.md. -->
     <test.excluded>slow,system,long</test.excluded>
     <!-- Simulations and fuzzers try this fraction of their seeds (SampleSize). -->
     <test.sample.divisor>20</test.sample.divisor>
@@ -1179,7 +1179,6 @@
             <legacyMode>true</legacyMode>
             <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-examples-compare,concord-tck,concord-benchmarks,concord-test-inventory</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>
-            <overview>${maven.multiModuleProjectDirectory}/src/main/javadoc/overview.html</overview>
           </configuration>
         </plugin>
       </plugins>

@@ -27,6 +27,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-jcache-annotations</artifactId>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>io.concordcache</groupId>

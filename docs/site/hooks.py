@@ -21,8 +21,8 @@ IMAGES = {".png", ".svg"}
 
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:
-    """Adds the Javadoc, and leaves out the scripts that build the site."""
-    for name in ("site/build", "site/hooks.py"):
+    """Adds the Javadoc, and leaves out the files that build the site."""
+    for name in ("site/build", "site/hooks.py", "site/overview.html"):
         files.remove(files.get_file_from_path(name))
     for path in sorted(JAVADOC.rglob("*")):
         if path.is_file():

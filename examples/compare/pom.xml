@@ -25,6 +25,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>

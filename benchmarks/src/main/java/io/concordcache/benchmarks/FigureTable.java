@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A table of figures. {@code benchmarks/figures} stores one per file, and {@code docs/performance.md} shows them.
+ * A table of figures. {@code benchmarks/figures} stores one per file, and {@code docs/benchmarks.md} shows them.
  *
  * @param command the command that reproduces the figures
  * @param configurations one line for each system in a comparison, as it was configured for this measurement

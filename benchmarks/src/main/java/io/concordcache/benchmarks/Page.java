@@ -13,9 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the tables of {@code docs/performance.md} and the README from the files in {@code benchmarks/figures}. Each table is
- * enclosed by two comments, the first of which names its file or a {@link Summary}; the surrounding text is handwritten. Machines and
- * configurations are listed once, as numbered setups to which the tables refer.
+ * Generates the tables of {@code docs/benchmarks.md}, and the excerpts and the chart that other pages show, from the
+ * files in {@code benchmarks/figures}. Each table is enclosed by two comments, the first of which names its file or a
+ * {@link Summary}; the surrounding text is handwritten. Machines and configurations are listed once, as numbered setups
+ * to which the tables refer.
  */
 final class Page {
     private static final Pattern TABLE =
@@ -26,13 +27,24 @@ final class Page {
 
     private Page() {}
 
-    /** Takes the page, the directory of the figure files, and the README. */
+    /** Takes the repository's root. */
     public static void main(String[] arguments) throws IOException {
-        Path page = Path.of(arguments[0]);
-        Map<String, FigureTable> sheets = read(Path.of(arguments[1]));
-        Path readme = Path.of(arguments[2]);
-        Files.writeString(page, written(Files.readString(page), sheets));
-        Files.writeString(readme, excerpted(Files.readString(readme), sheets));
+        for (Map.Entry<Path, String> file : generated(Path.of(arguments[0])).entrySet()) {
+            Files.writeString(file.getKey(), file.getValue());
+        }
+    }
+
+    /** Returns each file that shows stored figures, with the content that it should have. */
+    static Map<Path, String> generated(Path root) throws IOException {
+        Map<String, FigureTable> sheets = read(root.resolve("benchmarks/figures"));
+        Map<Path, String> files = new TreeMap<>();
+        Path page = root.resolve("docs/benchmarks.md");
+        files.put(page, written(Files.readString(page), sheets));
+        for (Path excerpt : List.of(root.resolve("README.md"), root.resolve("docs/performance.md"))) {
+            files.put(excerpt, excerpted(Files.readString(excerpt), sheets));
+        }
+        files.put(root.resolve("docs/img/cache-states.svg"), CacheStateChart.of(sheets).toSvg());
+        return files;
     }
 
     static Map<String, FigureTable> read(Path folder) throws IOException {

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The README's tables: a few figures of the application benchmark, with titles that need no context. They have no files of their own. */
+/**
+ * A table of the README or of {@code docs/performance.md}: a few stored figures, with titles that need no context. A
+ * summary has no file of its own.
+ */
 record Summary(List<Row> rows, List<Column> columns) {
     record Row(String title, String sheet, String source) {}
 
@@ -21,10 +24,9 @@ record Summary(List<Row> rows, List<Column> columns) {
             List.of(
                     new Row("stale pages served", "application", "stale"),
                     new Row("SQL statements per request", "application-mix", "warm: SQL statements"),
-                    new Row("reading a product page, median", "application-pages", "warm: detail"),
-                    new Row("writing an order, median", "application-pages", "warm: checkout"),
-                    new Row("all requests, mean", "application-mix", "warm: mean latency"),
-                    new Row("all requests, p99", "application-mix", "warm: p99")),
+                    new Row("a product page, warm cache", "application-pages", "warm: detail"),
+                    new Row("a product page, empty cache", "application-pages", "empty cache: detail"),
+                    new Row("writing an order", "application-pages", "warm: checkout")),
             List.of(
                     NO_CACHE,
                     CONCORD,
@@ -43,7 +45,31 @@ record Summary(List<Row> rows, List<Column> columns) {
                     new Row("the same at 350 requests a second: p99", "users", "hot row at a fixed rate: p99")),
             List.of(NO_CACHE, CONCORD, HAZELCAST));
 
-    static final Map<String, Summary> BY_MARKER = Map.of("summary", ONE_USER, "summary-users", MANY_USERS);
+    private static final Summary OUTAGE = new Summary(
+            List.of(
+                    new Row("throughput without a failure", "users", "no failure: throughput"),
+                    new Row("throughput around the outage", "users", "all servers hang for 6 s: throughput"),
+                    new Row("longest read", "users", "all servers hang for 6 s: longest read"),
+                    new Row("longest write", "users", "all servers hang for 6 s: longest write"),
+                    new Row("failed requests", "users", "all servers hang for 6 s: failed"),
+                    new Row("stale pages served", "users", "all servers hang for 6 s: stale")),
+            List.of(
+                    new Column("default settings", "Concord client"),
+                    new Column("with the outbox lease", "Concord client, outbox lease")));
+
+    private static final Summary HITS = new Summary(
+            List.of(
+                    new Row("a string", "objects", "`Integer` key, `String` value"),
+                    new Row("an order of immutable records", "objects", "order as records, ten lines"),
+                    new Row("an order of mutable beans", "objects", "order as beans, ten lines"),
+                    new Row("a page of 50 DTOs", "objects", "page of 50 DTOs")),
+            List.of(
+                    new Column("Concord", "client"),
+                    new Column("Hazelcast near cache, by value", "Hazelcast near cache, by value"),
+                    new Column("Ehcache, by reference", "Ehcache on heap")));
+
+    static final Map<String, Summary> BY_MARKER = Map.of(
+            "summary", ONE_USER, "summary-users", MANY_USERS, "summary-outage", OUTAGE, "summary-hits", HITS);
 
     /** Selects the figures from the stored sheets, and fails if one is missing. */
     FigureTable of(Map<String, FigureTable> sheets) {

@@ -46,19 +46,12 @@ class PageTest {
     }
 
     @Test
-    void thePageMatchesTheStoredFigures() throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/performance.md"));
-        assertThat(Page.written(page, Page.read(ROOT.resolve("benchmarks/figures"))))
-                .as("regenerate the tables with: benchmarks/run --page tables")
-                .isEqualTo(page);
-    }
-
-    @Test
-    void theReadmeMatchesTheStoredFigures() throws IOException {
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        assertThat(Page.excerpted(readme, Page.read(ROOT.resolve("benchmarks/figures"))))
-                .as("regenerate the tables with: benchmarks/run --page tables")
-                .isEqualTo(readme);
+    void theManualMatchesTheStoredFigures() throws IOException {
+        assertThat(Page.generated(ROOT))
+                .containsKeys(ROOT.resolve("README.md"), ROOT.resolve("docs/benchmarks.md"))
+                .allSatisfy((file, expected) -> assertThat(file).content(StandardCharsets.UTF_8)
+                        .as("regenerate %s with: benchmarks/run --page tables", file)
+                        .isEqualTo(expected));
     }
 
     @Test

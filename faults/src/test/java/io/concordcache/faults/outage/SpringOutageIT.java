@@ -32,7 +32,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * No cached read fails or is stale while all servers are unreachable. Prints the figures of docs/performance.md, and bounds
+ * No cached read fails or is stale while all servers are unreachable. Prints its figures, and bounds
  * them loosely.
  */
 @Tag("slow")
