@@ -43,7 +43,9 @@ final class Page {
         for (Path excerpt : List.of(root.resolve("README.md"), root.resolve("docs/performance.md"))) {
             files.put(excerpt, excerpted(Files.readString(excerpt), sheets));
         }
-        files.put(root.resolve("docs/img/cache-states.svg"), CacheStateChart.of(sheets).toSvg());
+        files.put(
+                root.resolve("docs/img/cache-states.svg"),
+                CacheStateChart.of(sheets).toSvg());
         return files;
     }
 

@@ -68,8 +68,8 @@ record Summary(List<Row> rows, List<Column> columns) {
                     new Column("Hazelcast near cache, by value", "Hazelcast near cache, by value"),
                     new Column("Ehcache, by reference", "Ehcache on heap")));
 
-    static final Map<String, Summary> BY_MARKER = Map.of(
-            "summary", ONE_USER, "summary-users", MANY_USERS, "summary-outage", OUTAGE, "summary-hits", HITS);
+    static final Map<String, Summary> BY_MARKER =
+            Map.of("summary", ONE_USER, "summary-users", MANY_USERS, "summary-outage", OUTAGE, "summary-hits", HITS);
 
     /** Selects the figures from the stored sheets, and fails if one is missing. */
     FigureTable of(Map<String, FigureTable> sheets) {

@@ -13,7 +13,6 @@ import io.concordcache.benchmarks.member.WorkloadResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -49,7 +48,8 @@ class PageTest {
     void theManualMatchesTheStoredFigures() throws IOException {
         assertThat(Page.generated(ROOT))
                 .containsKeys(ROOT.resolve("README.md"), ROOT.resolve("docs/benchmarks.md"))
-                .allSatisfy((file, expected) -> assertThat(file).content(StandardCharsets.UTF_8)
+                .allSatisfy((file, expected) -> assertThat(file)
+                        .content(StandardCharsets.UTF_8)
                         .as("regenerate %s with: benchmarks/run --page tables", file)
                         .isEqualTo(expected));
     }
