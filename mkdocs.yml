@@ -22,6 +22,11 @@ theme:
       scheme: slate
       toggle: {icon: material/weather-sunny, name: Switch to light mode}
 
+plugins:
+  - search:
+      # So that "Cacheable" finds @Cacheable, and "servers" finds concord.servers.
+      separator: '[\s\-@.=()]+'
+
 extra_css:
   - site/style.css
 
