@@ -19,6 +19,9 @@ JAVADOC = ROOT / "target/reports/apidocs"
 RELATIVE_LINK = re.compile(r"\]\(([^)#:\s]+)(#[^)\s]*)?\)")
 IMAGES = {".png", ".svg"}
 
+# MkDocs would list every design decision as missing from the navigation; on_nav checks the other pages.
+logging.getLogger("mkdocs.structure.nav").setLevel(logging.WARNING)
+
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:
     """Adds the Javadoc, and leaves out the files that build the site."""
