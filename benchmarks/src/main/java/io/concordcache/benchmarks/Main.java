@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --hibernate     ordinary reads and writes of Hibernate, beside Ehcache",
             "  benchmarks/run --application   a shop with and without a cache; see its -h",
             "  benchmarks/run shards          partitioned caches: four shards against one; see shards -h",
-            "  benchmarks/run --page          all figures of docs/benchmarks.md, about an hour",
+            "  benchmarks/run --page          all figures of docs/benchmarks.md, more than an hour",
             "  benchmarks/run --page heap     only these; --page -h lists them",
             "",
             "Exit codes: 0 success, 1 a measurement failed, 2 usage error."
