@@ -64,8 +64,9 @@ final class SecuritySettingTable {
                     SettingType.text("password", "a password").orWord("none", null),
                     null,
                     "The password of `tls.keystore` or `tls.key`, instead of `tls.keystore-password-file`. Concord"
-                            + " accepts it only from an environment variable or from the `Properties` of the cache"
-                            + " manager, because other sources could expose it.")
+                            + " accepts it only from an environment variable, a property of Spring Boot or"
+                            + " MicroProfile Config, or the `Properties` of the cache manager, because other sources"
+                            + " could expose it.")
             .asSecret()
             .onlyFor(NETWORKED);
 
@@ -108,8 +109,9 @@ final class SecuritySettingTable {
                     "token.value",
                     SettingType.text("token", "a token").orWord("none", null),
                     null,
-                    "The client's token, instead of `token.file`. Concord accepts it only from an environment variable"
-                            + " or from the `Properties` of the cache manager, because other sources could expose it.")
+                    "The client's token, instead of `token.file`. Concord accepts it only from an environment variable,"
+                            + " a property of Spring Boot or MicroProfile Config, or the `Properties` of the cache"
+                            + " manager, because other sources could expose it.")
             .asSecret()
             .onlyFor(Set.of(NodeRole.CLIENT));
 
