@@ -473,9 +473,9 @@ class HibernateSetupTest {
     }
 
     @Test
-    void theShortPrefixMayBeASystemPropertyBesideHibernatesOwnStore() {
+    void theStartersPropertiesMayBeSystemPropertiesBesideHibernatesOwnStore() {
         application(NAMED, "concord.hibernate.enabled=false")
-                .withSystemProperties("concord.hibernate.verify=100%")
+                .withSystemProperties("concord.hibernate.verify=100%", "concord.annotations.on-unavailable=fail")
                 .run(this::assertTrial);
     }
 

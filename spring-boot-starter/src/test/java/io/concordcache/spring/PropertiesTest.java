@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.spring.contract.StarterWarnings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,12 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -95,6 +99,35 @@ class PropertiesTest {
         assertThat(settings("concord.operation-timeout: 9s", variables).describe())
                 .contains("operation-timeout = 7s ", "snapshot.entries = 123 ")
                 .contains("caches.default.max-entries = 8 ", "caches.quotes.max-entries = 9 ");
+    }
+
+    /** Hibernate and the JCache provider load the settings of their own stores from the same process. */
+    @Test
+    void anotherStoreAcceptsTheStartersNames() {
+        Map<String, String> variables =
+                new HashMap<>(Map.of("CONCORD_OPERATION_TIMEOUT", "7s", "CONCORD_CACHES_QUOTES_TIME_TO_LIVE", "1m"));
+        Map<String, String> system = new HashMap<>(Map.of("concord.replicaLag", "x"));
+        for (String key : ConcordProperties.STARTER_KEYS) {
+            String variable = ("concord." + key).toUpperCase(Locale.ROOT).replace('.', '_');
+            variables.put(variable.replace('-', '_'), "x");
+            variables.put(variable.replace("-", ""), "x");
+            system.put("concord." + key, "x");
+        }
+        assertThat(ofAnotherStore(variables, system).describe()).contains("operation-timeout = 7s ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CONCORD_SERVER", "CONCORD_ENABLED_X", "CONCORD_CACHES_DEFAULT_MAX_ENTRY"})
+    void anotherStoreRejectsOtherNames(String variable) {
+        assertThat(catchThrowable(() -> ofAnotherStore(Map.of(variable, "1"), Map.of())))
+                .hasMessageContainingAll("unknown setting", variable);
+    }
+
+    private static ConcordSettings ofAnotherStore(Map<String, String> variables, Map<String, String> system) {
+        ClassLoader loader = PropertiesTest.class.getClassLoader();
+        return new SettingsLoader(variables, system)
+                .withMicroProfileConfig(loader)
+                .load(null, loader, null);
     }
 
     @Test

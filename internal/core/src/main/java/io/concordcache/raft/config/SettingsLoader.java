@@ -109,9 +109,9 @@ public final class SettingsLoader {
         Map<String, String> system = new TreeMap<>(systemProperties);
         Map<String, MicroProfileConfig.Property> settings = new TreeMap<>();
         Map<String, String> keys = keysByVariable();
-        if (MicroProfileConfig.isSpring(application)) { // the starter passes these to the region factory
-            variables.keySet().removeIf(name -> name.startsWith(Setting.variable(HIBERNATE)));
-            system.keySet().removeIf(name -> name.startsWith(SettingTable.PROPERTY_PREFIX + HIBERNATE));
+        if (MicroProfileConfig.isSpring(application)) {
+            variables.keySet().removeIf(StarterPropertyNames::isVariable);
+            system.keySet().removeIf(StarterPropertyNames::isProperty);
         }
         MicroProfileConfig.read(application, SettingTable.PROPERTY_PREFIX, keys.values())
                 .forEach((key, property) -> {
