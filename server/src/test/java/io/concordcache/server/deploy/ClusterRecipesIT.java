@@ -81,7 +81,11 @@ class ClusterRecipesIT {
     }
 
     static List<String> serverCommands() throws IOException {
-        return inManual("concord (server --members a:7800[^\n`]*)");
+        return inManual("concord (server --members a:7800,[^\n`]*)");
+    }
+
+    static List<String> singleServerCommands() throws IOException {
+        return inManual("concord (server --members a:7800 [^\n`]*)");
     }
 
     private String onHost(String host, String recipe) throws IOException {
@@ -148,6 +152,13 @@ class ClusterRecipesIT {
             servers.add(concord(host, onHost(host, command)));
         }
         assertServing(servers);
+    }
+
+    @ParameterizedTest
+    @MethodSource("singleServerCommands")
+    void aSingleServerServesAnotherHost(String command) throws IOException {
+        awaitLine(List.of(concord("a", onHost("a", command))), "serving");
+        awaitLine(List.of(concord("operator", "status --servers a:7800")), "leader");
     }
 
     @ParameterizedTest
