@@ -2,10 +2,14 @@ package io.concordcache.server.runbook;
 
 import static io.concordcache.server.runbook.ServerCluster.startAll;
 import static io.concordcache.server.runbook.ServerProcess.await;
+import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.store.CacheStore;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import javax.cache.Cache;
+import javax.cache.CacheManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +33,7 @@ class OneServerGrowthIT extends ClusterFixture {
         private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
         private final ConcordCachingProvider provider = new ConcordCachingProvider();
+        private final List<CacheStore> stores = new ArrayList<>();
         private final AtomicInteger rounds = new AtomicInteger();
         private final CompletableFuture<Void> work;
         private volatile boolean isClosed;
@@ -41,7 +47,9 @@ class OneServerGrowthIT extends ClusterFixture {
         /** The timeout allows for an election on a busy machine. */
         private Cache<Object, Object> open(String address) {
             URI uri = URI.create("concord://" + address + "?operation-timeout=30s");
-            return provider.getCacheManager(uri, getClass().getClassLoader()).getCache(ServerProcess.CACHE);
+            CacheManager manager = provider.getCacheManager(uri, getClass().getClassLoader());
+            stores.add(manager.unwrap(ConcordCacheManager.class).store());
+            return manager.getCache(ServerProcess.CACHE);
         }
 
         private void run(Cache<Object, Object> writer, Cache<Object, Object> reader) {
@@ -52,6 +60,14 @@ class OneServerGrowthIT extends ClusterFixture {
                 rounds.incrementAndGet();
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
+        }
+
+        /** Reads the clients' fields, because asking them for the status would itself fetch the member list. */
+        void awaitDiscovery(int members) {
+            await().untilAsserted(() -> assertThat(stores)
+                    .allSatisfy(store -> assertThat(store)
+                            .extracting("home.servers.known", as(LIST))
+                            .hasSize(members)));
         }
 
         void assertWorking() {
@@ -107,6 +123,7 @@ class OneServerGrowthIT extends ClusterFixture {
                     .containsExactlyInAnyOrder("leader", "follower", "follower"));
             added.forEach(ServerProcess::awaitReady);
             all.forEach(server -> configure(server, durability, all));
+            clients.awaitDiscovery(all.size());
 
             first.kill();
             clients.assertWorking();
