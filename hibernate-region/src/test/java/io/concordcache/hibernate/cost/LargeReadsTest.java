@@ -17,7 +17,6 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.persistence.AttributeConverter;
-import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.CacheStoreMode;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
@@ -48,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
@@ -444,9 +444,14 @@ class LargeReadsTest {
         fillRegionFrom(ROWS - BOUND + 1);
         sql("update Part set label = 'new', version = " + (mode == CacheStoreMode.USE ? 1 : 0));
 
-        run(session -> parts(session, 1, ROWS).setCacheStoreMode(mode).list().size(), ROWS);
+        run(session -> withStoreMode(parts(session, 1, ROWS), mode).list().size(), ROWS);
 
         assertNewLabels(ROWS - BOUND + 1);
+    }
+
+    /** Hibernate 7.1 fails to set the store mode of a query that has no cache mode yet. */
+    private static <T> SelectionQuery<T> withStoreMode(SelectionQuery<T> query, CacheStoreMode mode) {
+        return query.setCacheMode(CacheMode.NORMAL).setCacheStoreMode(mode);
     }
 
     private void assertNewLabels(long first) {
@@ -621,8 +626,7 @@ class LargeReadsTest {
         run(
                 session -> session.createSelectionQuery(hql, Object.class)
                         .setCacheable(true)
-                        .setCacheStoreMode(CacheStoreMode.REFRESH)
-                        .setCacheRetrieveMode(CacheRetrieveMode.BYPASS)
+                        .setCacheMode(CacheMode.REFRESH)
                         .list()
                         .size(),
                 2);
