@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.hibernate.Session;
@@ -36,8 +37,8 @@ class MariadbKeySelectTest extends FamilyFixture {
     enum FirstStep {
         NONE(false, session -> {}),
         REFERENCE(false, session -> session.getReference(Cart.class, 2L)),
-        LOCKING_FIND(false, session -> session.find(Cart.class, 2L, LockModeType.PESSIMISTIC_WRITE)),
-        SHARING_FIND(false, session -> session.find(Cart.class, 2L, LockModeType.PESSIMISTIC_READ)),
+        LOCKING_FIND(false, session -> session.find(Cart.class, 2L, LockModeType.PESSIMISTIC_WRITE, Map.of())),
+        SHARING_FIND(false, session -> session.find(Cart.class, 2L, LockModeType.PESSIMISTIC_READ, Map.of())),
         LOCKING_QUERY(
                 false,
                 session -> session.createSelectionQuery("from Parent where id = 2", Cart.class)
