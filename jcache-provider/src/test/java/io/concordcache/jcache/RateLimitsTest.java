@@ -10,7 +10,6 @@ import io.github.bucket4j.distributed.BucketProxy;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.github.bucket4j.grid.jcache.Bucket4jJCache;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,17 +39,23 @@ class RateLimitsTest {
     private static final int THREADS = 3;
     private static final int TOKENS = 1_000;
     private static final int EACH = 50;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final BucketConfiguration LIMIT = BucketConfiguration.builder()
-            .addLimit(each -> each.capacity(TOKENS).refillIntervally(1, Duration.ofDays(1)))
-            .build();
+    private static final BucketConfiguration LIMIT = limit(TOKENS);
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger taken = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
     private final AtomicInteger unavailable = new AtomicInteger();
+    private volatile boolean stopped;
     private List<CacheManager> managers = List.of();
+
+    private static BucketConfiguration limit(int capacity) {
+        return BucketConfiguration.builder()
+                .addLimit(each -> each.capacity(capacity).refillIntervally(1, Duration.ofDays(1)))
+                .build();
+    }
 
     private void start() {
         managers = LocalCluster.openMembers(
@@ -61,6 +66,7 @@ class RateLimitsTest {
 
     @AfterEach
     void stop() {
+        stopped = true;
         provider.close();
         threads.shutdownNow();
     }
@@ -71,10 +77,10 @@ class RateLimitsTest {
     }
 
     /** Creates a bucket proxy per request, as a servlet filter would. */
-    private void take(ProxyManager<String> buckets) {
+    private void take(ProxyManager<String> buckets, BucketConfiguration limit) {
         boolean more = true;
-        while (more) {
-            more = take(buckets.getProxy("hot", () -> LIMIT));
+        while (more && !stopped) {
+            more = take(buckets.getProxy("hot", () -> limit));
         }
     }
 
@@ -98,14 +104,14 @@ class RateLimitsTest {
         }
     }
 
-    private List<Future<?>> takeOnAll() throws IOException {
+    private List<Future<?>> takeOnAll(BucketConfiguration limit) {
         start();
         List<Future<?>> running = new ArrayList<>();
         for (CacheManager manager : managers) {
             ProxyManager<String> buckets =
                     Bucket4jJCache.entryProcessorBasedBuilder(cache(manager)).build();
             for (int i = 0; i < THREADS; i++) {
-                running.add(threads.submit(() -> take(buckets)));
+                running.add(threads.submit(() -> take(buckets, limit)));
             }
         }
         return running;
@@ -124,19 +130,34 @@ class RateLimitsTest {
 
     @Test
     void threeMembersGrantExactlyTheCapacity() throws Exception {
-        join(takeOnAll());
+        join(takeOnAll(LIMIT));
         assertAllTaken();
     }
 
+    /** The bucket is too large to run empty, so the threads take tokens before, during and after the failover. */
     @Test
     void noTokenIsGrantedTwiceOnFailover() throws Exception {
-        List<Future<?>> running = takeOnAll();
-        await().until(() -> taken.get() > TOKENS / 4);
-        String leader = managers.get(0).unwrap(ClusterAdmin.class).status().leader();
-        assertThat(taken).hasValueLessThan(TOKENS);
-        managers.get(Integer.parseInt(leader.substring(1)) - 1).close();
+        int capacity = Integer.MAX_VALUE;
+        BucketConfiguration limit = limit(capacity);
+        List<Future<?>> running = takeOnAll(limit);
+        await().atMost(PATIENCE).until(() -> taken.get() > TOKENS / 4);
+        String name = managers.get(0).unwrap(ClusterAdmin.class).status().leader();
+        int leader = Integer.parseInt(name.substring(1)) - 1;
+        managers.get(leader).close();
+        int atFailover = taken.get();
+        await().atMost(PATIENCE).until(() -> taken.get() > atFailover + TOKENS / 4);
+        stopped = true;
         join(running);
-        assertThat(taken.get()).isBetween(TOKENS - unknown.get(), TOKENS);
+
+        Cache<String, byte[]> survivor =
+                managers.get((leader + 1) % MEMBERS).getCache("buckets", String.class, byte[].class);
+        long left = Bucket4jJCache.entryProcessorBasedBuilder(survivor)
+                .build()
+                .getProxy("hot", () -> limit)
+                .getAvailableTokens();
+        assertThat(capacity - left)
+                .as("tokens that have left the bucket")
+                .isBetween((long) taken.get(), (long) taken.get() + unknown.get());
         assertThat(unknown).hasValueLessThanOrEqualTo(MEMBERS * THREADS);
     }
 
