@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -246,14 +248,27 @@ class WarmNearCacheTest {
         IntConsumer write =
                 round -> client.other.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> "v" + round)));
         write.accept(0);
-        CompletableFuture<Void> writes =
-                CompletableFuture.runAsync(() -> IntStream.rangeClosed(1, 100).forEach(write));
-        for (int turn = 0; !writes.isDone(); turn++) {
-            client.cache.get(turn % 8);
-            assertThat(Set.copyOf(client.cache.getAll(keys).values())).hasSize(1);
+        AtomicBoolean reading = new AtomicBoolean(true);
+        CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> {
+            int round = 0;
+            while (reading.get()) {
+                write.accept(++round);
+            }
+            return round;
+        });
+        Set<String> seen = new HashSet<>();
+        try {
+            for (int turn = 0; seen.size() < 100 && !writes.isDone(); turn++) {
+                client.cache.get(turn % 8);
+                Set<String> values = Set.copyOf(client.cache.getAll(keys).values());
+                assertThat(values).hasSize(1);
+                seen.addAll(values);
+            }
+        } finally {
+            reading.set(false);
         }
-        writes.join();
-        assertThat(client.cache.getAll(keys).values()).containsOnly("v100");
+        int last = writes.join();
+        assertThat(client.cache.getAll(keys).values()).containsOnly("v" + last);
     }
 
     @Test

@@ -194,13 +194,16 @@ class MappedPortIT {
     void aWriteIsAppliedOnceWhileTheBackendChanges() throws Exception {
         try (TcpProxy balancer = new TcpProxy(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(balancer.address()))) {
+            client.execute(putIfAbsent("connected"));
             for (int i = 0; i < 30; i++) {
-                // The connection closes after the entry is applied, and usually before the client has the response.
+                // The connection closes after the entry is applied, and before the client has the response.
                 CompletableFuture<Void> applied = new CompletableFuture<>();
                 try (CacheStore.Subscription unused =
                         cluster.store(advertised.get(leader).id()).subscribe(cache, change -> applied.complete(null))) {
+                    balancer.discardResponses();
                     var written = client.submit(putIfAbsent("once" + i));
                     applied.get();
+                    assertThat(written).isNotDone();
                     balancer.switchTo(listening.get(i % 3));
                     balancer.dropConnections();
                     assertThat(written.get().get(0).held()).isTrue();

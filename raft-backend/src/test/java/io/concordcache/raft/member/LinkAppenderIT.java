@@ -7,6 +7,7 @@ import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,29 +29,30 @@ class LinkAppenderIT {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
             long cache = TextCache.create(leader);
-            CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
-                for (int i = 0; i < 40; i++) {
-                    TextCache.put(leader, cache, "k", value + i);
+            AtomicInteger inline = new AtomicInteger();
+            AtomicInteger apart = new AtomicInteger();
+            CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> {
+                int count = 0;
+                while (count < 40 || inline.get() + apart.get() == 0) {
+                    count++;
+                    TextCache.put(leader, cache, "k", value + count);
                 }
+                return count;
             });
-            int inline = 0;
-            int apart = 0;
             while (!writes.isDone()) {
                 for (Map.Entry<Thread, StackTraceElement[]> thread :
                         Thread.getAllStackTraces().entrySet()) {
                     if (sendsLarge(thread.getValue())) {
                         boolean notifies = Stream.of(thread.getValue())
                                 .anyMatch(call -> call.getMethodName().equals("notifyLogAppender"));
-                        inline += notifies ? 1 : 0;
-                        apart += notifies ? 0 : 1;
+                        (notifies ? inline : apart).incrementAndGet();
                     }
                 }
             }
-            writes.join();
+            int last = writes.join();
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
-                    .endsWith("x39");
-            assertThat(apart).isPositive();
-            assertThat(inline).isZero();
+                    .endsWith("x" + last);
+            assertThat(inline).hasValue(0);
         }
     }
 

@@ -36,6 +36,7 @@ public final class TcpProxy implements AutoCloseable {
     private final int bytesPerMilli;
     private final ServerSocket server = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final Queue<Socket> withoutResponses = new ConcurrentLinkedQueue<>();
     private final AtomicLong forwarded = new AtomicLong();
     private final AtomicReference<Duration> handshakeDelay = new AtomicReference<>();
     private volatile Duration eachHandshakeDelay = Duration.ZERO;
@@ -142,6 +143,11 @@ public final class TcpProxy implements AutoCloseable {
         resumed.complete(null);
     }
 
+    /** Discards all further responses on the open connections. Requests still arrive, and new connections work normally. */
+    public void discardResponses() {
+        withoutResponses.addAll(sockets);
+    }
+
     boolean hasHeldAConnection() {
         return hasHeld;
     }
@@ -199,6 +205,9 @@ public final class TcpProxy implements AutoCloseable {
         try (to) {
             for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
                 resumed.join();
+                if (withoutResponses.contains(to)) {
+                    continue;
+                }
                 String text = new String(buffer, 0, read, StandardCharsets.ISO_8859_1);
                 if (blocksClients && text.contains(CLIENT_CLUSTER)) {
                     return;

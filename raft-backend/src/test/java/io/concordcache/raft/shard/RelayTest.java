@@ -148,9 +148,16 @@ class RelayTest {
     @Test
     void writesApplyOnceWhileTheRelayBreaksAndTheDirectRouteReturns() throws IOException {
         long version = cache.put(ofB).afterVersion();
+        TestCache direct = TestCache.open(cluster.connect());
         for (int i = 0; i < 10 || isRelayed(); i++) {
-            var write = cache.store().submit(cache.put(ofB, new Condition.VersionIs(version)));
+            long before = version;
             if (i < 5) {
+                mapped.discardResponses();
+            }
+            var write = cache.store().submit(cache.put(ofB, new Condition.VersionIs(before)));
+            if (i < 5) {
+                await().until(() -> direct.get(ofB).version() != before);
+                assertThat(write).isNotDone();
                 mapped.dropConnections();
             } else {
                 firewall.admitClients();
