@@ -83,7 +83,12 @@ class WarmNearCacheTest {
             other = otherManager.createCache("c" + names.incrementAndGet(), new MutableConfiguration<>());
             other.putAll(entries(0, count));
             cache = manager.getCache(other.getName());
+            readUntilCached(count);
+        }
+
+        void readUntilCached(int count) {
             await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> sentBy(() -> cache.getAll(entries(0, count).keySet()))
                             .isEmpty());
@@ -269,6 +274,8 @@ class WarmNearCacheTest {
         }
         int last = writes.join();
         assertThat(client.cache.getAll(keys).values()).containsOnly("v" + last);
+        // The member now backs off from caching these keys, and would do so for later tests' keys with the same hash.
+        client.readUntilCached(8);
     }
 
     @Test
