@@ -25,14 +25,18 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The HTTP API without access control. */
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AdminIT {
     private static AdminPortFixture port;
 
@@ -77,6 +81,7 @@ class AdminIT {
     }
 
     @Test
+    @Order(1) // before other tests have raised the counters
     void reportsClusterStatus() throws Exception {
         JsonObject status = json(port.get("/v1/status"));
         assertThat(status.get("leader").getAsString()).isEqualTo("m1");

@@ -91,6 +91,18 @@ class ReadBarrierTest {
         to.get(times - 1).answer().complete(position);
     }
 
+    /** Responds to every request until the read is done, because a round may time out at any moment. */
+    private void answerAllUntilDone(CompletableFuture<Void> read, MemberPosition position) {
+        await().until(() -> {
+            List<Asked> requests;
+            synchronized (asked) {
+                requests = List.copyOf(asked);
+            }
+            requests.forEach(request -> request.answer().complete(position));
+            return read.isDone();
+        });
+    }
+
     private int requestCount() {
         synchronized (asked) {
             return asked.size();
@@ -148,11 +160,13 @@ class ReadBarrierTest {
     void aTruncatedIndexIsQueriedAgain() {
         barrier = new ReadBarrier(group, scheduler);
         applied.advanceTo(10);
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        scheduler.execute(answered::join); // the first query must not time out unanswered
         CompletableFuture<Void> read = barrier.await();
         answer(B, 1, new MemberPosition(99, 1));
+        answered.complete(null);
         assertThat(read).isNotDone();
-        answer(B, 2, new MemberPosition(10, 1));
-        await().until(read::isDone);
+        answerAllUntilDone(read, new MemberPosition(10, 1));
         assertThat(read).isCompleted();
     }
 
@@ -217,15 +231,7 @@ class ReadBarrierTest {
         await().during(Duration.ofMillis(600)).until(() -> requestCount() == 2);
         CompletableFuture<Void> later = barrier.await();
         applied.advanceTo(10);
-        // A round may time out at any moment, so every request gets a response.
-        await().until(() -> {
-            List<Asked> requests;
-            synchronized (asked) {
-                requests = List.copyOf(asked);
-            }
-            requests.forEach(request -> request.answer().complete(new MemberPosition(1, 1)));
-            return later.isDone();
-        });
+        answerAllUntilDone(later, new MemberPosition(1, 1));
         assertThat(later).isCompleted();
     }
 
