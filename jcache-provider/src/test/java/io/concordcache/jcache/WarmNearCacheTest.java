@@ -262,8 +262,9 @@ class WarmNearCacheTest {
             return round;
         });
         Set<String> seen = new HashSet<>();
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         try {
-            for (int turn = 0; seen.size() < 100 && !writes.isDone(); turn++) {
+            for (int turn = 0; seen.size() < 100 && !writes.isDone() && System.nanoTime() - deadline < 0; turn++) {
                 client.cache.get(turn % 8);
                 Set<String> values = Set.copyOf(client.cache.getAll(keys).values());
                 assertThat(values).hasSize(1);
@@ -273,8 +274,10 @@ class WarmNearCacheTest {
             reading.set(false);
         }
         int last = writes.join();
+        assertThat(seen).hasSize(100);
         assertThat(client.cache.getAll(keys).values()).containsOnly("v" + last);
-        // The member now backs off from caching these keys, and would do so for later tests' keys with the same hash.
+        // Ends the member's caching backoff for these keys, which would otherwise also affect
+        // the keys of later tests that have the same hash.
         client.readUntilCached(8);
     }
 

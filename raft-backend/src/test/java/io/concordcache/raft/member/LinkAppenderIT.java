@@ -19,6 +19,11 @@ class LinkAppenderIT {
     /** The stack frames, innermost first, of a thread that sends a body larger than a link's buffer. */
     private static final List<String> SENDS_LARGE = List.of("write", "put", "send");
 
+    private static final int MIN_WRITES = 40;
+
+    /** The writes continue up to this number while no stack sample has shown a large send. */
+    private static final int MAX_WRITES = 400;
+
     /**
      * Ratis notifies appenders under the server's lock, which every leader operation needs. So only as much as the
      * socket accepts at once may be sent there; otherwise a follower that does not read would block the leader.
@@ -33,7 +38,7 @@ class LinkAppenderIT {
             AtomicInteger apart = new AtomicInteger();
             CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> {
                 int count = 0;
-                while (count < 40 || inline.get() + apart.get() == 0) {
+                while (count < MIN_WRITES || (count < MAX_WRITES && inline.get() + apart.get() == 0)) {
                     count++;
                     TextCache.put(leader, cache, "k", value + count);
                 }
@@ -53,6 +58,7 @@ class LinkAppenderIT {
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .endsWith("x" + last);
             assertThat(inline).hasValue(0);
+            assertThat(apart).hasPositiveValue();
         }
     }
 

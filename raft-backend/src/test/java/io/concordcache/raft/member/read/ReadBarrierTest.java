@@ -69,12 +69,16 @@ class ReadBarrierTest {
             return applied.await(index);
         }
     };
+    /** The scheduler can be made to wait for this, so that the first query does not time out unanswered. */
+    private final CompletableFuture<Void> answered = new CompletableFuture<>();
+
     /** Its rounds never time out. */
     private ReadBarrier barrier = new ReadBarrier(group, scheduler, TimeUnit.DAYS.toMillis(1));
 
     @AfterEach
     void end() {
         barrier.close();
+        answered.complete(null);
         scheduler.shutdownNow();
     }
 
@@ -160,12 +164,12 @@ class ReadBarrierTest {
     void aTruncatedIndexIsQueriedAgain() {
         barrier = new ReadBarrier(group, scheduler);
         applied.advanceTo(10);
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        scheduler.execute(answered::join); // the first query must not time out unanswered
+        scheduler.execute(answered::join);
         CompletableFuture<Void> read = barrier.await();
         answer(B, 1, new MemberPosition(99, 1));
         answered.complete(null);
         assertThat(read).isNotDone();
+        await().until(() -> requestCount() > 2);
         answerAllUntilDone(read, new MemberPosition(10, 1));
         assertThat(read).isCompleted();
     }
@@ -174,8 +178,7 @@ class ReadBarrierTest {
     @Test
     void theFirstIndexStillCountsAfterAnotherQuery() {
         barrier = new ReadBarrier(group, scheduler);
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        scheduler.execute(answered::join); // the first query must not time out unanswered
+        scheduler.execute(answered::join);
         CompletableFuture<Void> read = barrier.await();
         answer(B, 1, new MemberPosition(11, 1));
         answered.complete(null);
