@@ -78,6 +78,7 @@ class HibernateProcessesTest {
                 log,
                 "concord.servers=" + server.address(),
                 Customers.NO_READ_TIMEOUT,
+                "concord.hibernate.await-unlock=true", // otherwise the other JVM can miss just after a commit
                 "spring.datasource.url=" + url,
                 "spring.datasource.username=sa");
     }
