@@ -19,12 +19,14 @@ import io.concordcache.raft.ratis.storage.RaftConfigFileGuard;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.ratis.storage.VoteFileGuard;
+import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -44,12 +46,17 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -233,13 +240,69 @@ class RatisInternalsTest {
             });
             synchronized (server) {
                 voter.start();
-                await().until(() -> {
-                    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(voter.getId());
-                    LockInfo awaited = info == null ? null : info.getLockInfo();
-                    return awaited != null && awaited.getIdentityHashCode() == System.identityHashCode(server);
-                });
+                await().until(() -> waitsForLock(voter, server));
             }
             assertThat(answer.get()).isNotNull();
         }
+    }
+
+    private static boolean waitsForLock(Thread thread, Object lock) {
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        LockInfo awaited = info == null ? null : info.getLockInfo();
+        return awaited != null && awaited.getIdentityHashCode() == System.identityHashCode(lock);
+    }
+
+    /** Ratis promotes a learner under the server lock, which the learner's election timer takes whenever it wakes. */
+    @Test
+    void aLearnerIsPromotedWhileItsElectionTimerWaitsForTheServerLock() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                LocalCluster.freeMembers(3),
+                on -> on.with(new ClusterSettings(
+                        on.cluster().self(), on.cluster().members(), false, 1, Duration.ofMinutes(1))))) {
+            RaftServer.Division learner =
+                    server(cluster.follower(), RatisMember.groupId(MemberSettings.DEFAULT_CLUSTER_NAME));
+            assertThat(learner.getInfo().isListener()).isTrue();
+
+            CompletableFuture<?> appended = LocalCluster.inBackground(() -> {
+                synchronized (learner) {
+                    await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                            .filter(thread -> thread.getClass().getSimpleName().equals("FollowerState"))
+                            .anyMatch(timer -> waitsForLock(timer, learner)));
+                    try {
+                        return learner.getRaftServer().appendEntriesAsync(promotion(learner));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }
+            });
+
+            assertThat(appended).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(learner.getInfo().isListener()).isFalse();
+        }
+    }
+
+    /** Returns the leader's next request, with a configuration in which all members vote. */
+    private static AppendEntriesRequestProto promotion(RaftServer.Division learner) {
+        TermIndex last = learner.getRaftLog().getLastEntryTermIndex();
+        long term = learner.getInfo().getCurrentTerm();
+        RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+            for (RaftPeer peer : learner.getRaftConf().getAllPeers(role)) {
+                configuration.addPeers(peer.getRaftPeerProto().toBuilder().setStartupRole(RaftPeerRole.FOLLOWER));
+            }
+        }
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(learner.getInfo().getLeaderId().toByteString())
+                        .setReplyId(learner.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                learner.getMemberId().getGroupId())))
+                .setLeaderTerm(term)
+                .setPreviousLog(last.toProto())
+                .addEntries(LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(last.getIndex() + 1)
+                        .setConfigurationEntry(configuration))
+                .build();
     }
 }

@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -164,6 +165,26 @@ public final class RatisInternals {
             Object limits = getPath(leader, "pendingRequests", "pendingRequests", "resource");
             for (Object semaphore : (List<?>) get(field(ResourceSemaphore.Group.class, "resources"), limits)) {
                 ((AtomicBoolean) getPath(semaphore, "reducePermits")).set(true); // means "already reduced"
+            }
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw otherVersion(e);
+        }
+    }
+
+    /**
+     * Prevents a deadlock when a learner becomes a voter. Ratis waits under the server lock for the learner's election timer to stop
+     * ({@code ServerState.updateConfiguration}), and the timer may be waiting for that lock. This method reports the timer as stopped in
+     * advance, which is safe because a timer that has been told to stop starts no election. A learner keeps one timer until it is
+     * promoted, so call this at any time between the start and the first append. Does nothing on a voter.
+     */
+    void promoteWithoutAwaitingTimer() {
+        if (!server.getInfo().isListener()) {
+            return;
+        }
+        try {
+            Object timer = ((AtomicReference<?>) getPath(server, "role", "followerState")).get();
+            if (timer != null) {
+                ((CompletableFuture<?>) getPath(timer, "stopped")).complete(null);
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw otherVersion(e);

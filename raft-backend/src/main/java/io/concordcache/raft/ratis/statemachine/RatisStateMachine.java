@@ -319,6 +319,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         RaftServer.Division running = division;
         if (newLeader != null && running != null) {
             continuity.leaderSeen(running.getInfo().getCurrentTerm());
+            components().internals().promoteWithoutAwaitingTimer(); // Ratis reports the leader before it appends
         }
         listener.leaderChanged();
     }
