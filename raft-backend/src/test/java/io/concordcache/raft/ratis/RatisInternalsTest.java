@@ -8,6 +8,7 @@ import io.concordcache.raft.log.ratis.RatisLogging;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.GrpcService;
 import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.log.LogFiles;
@@ -25,6 +26,7 @@ import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.LockInfo;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -265,9 +268,11 @@ class RatisInternalsTest {
 
             CompletableFuture<?> appended = LocalCluster.inBackground(() -> {
                 synchronized (learner) {
-                    await().until(() -> Thread.getAllStackTraces().keySet().stream()
-                            .filter(thread -> thread.getClass().getSimpleName().equals("FollowerState"))
-                            .anyMatch(timer -> waitsForLock(timer, learner)));
+                    await().atMost(Duration.ofSeconds(25))
+                            .until(() -> Thread.getAllStackTraces().keySet().stream()
+                                    .filter(thread ->
+                                            thread.getClass().getSimpleName().equals("FollowerState"))
+                                    .anyMatch(timer -> waitsForLock(timer, learner)));
                     try {
                         return learner.getRaftServer().appendEntriesAsync(promotion(learner));
                     } catch (IOException e) {
@@ -279,6 +284,33 @@ class RatisInternalsTest {
             assertThat(appended).succeedsWithin(Duration.ofSeconds(30));
             assertThat(learner.getInfo().isListener()).isFalse();
         }
+    }
+
+    /**
+     * A leader that has removed itself pauses and then closes its server, both under the server lock. The close waits for the
+     * threads that handle membership changes and send snapshots, which need that lock.
+     */
+    @Test
+    void aLeaderThatHasRemovedItselfRefusesTheNextMembershipChange() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3)) {
+            RatisMember leader = await().atMost(Duration.ofSeconds(20))
+                    .ignoreExceptionsInstanceOf(StoreException.class)
+                    .until(() -> removeLeader(cluster), Objects::nonNull);
+            Membership left = leader.membership();
+
+            CompletableFuture<Boolean> isRefused = LocalCluster.inBackground(() -> leader.changeMembership(left, left)
+                    .handle((done, failure) -> failure != null)
+                    .join());
+
+            assertThat(isRefused).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
+        }
+    }
+
+    private static RatisMember removeLeader(LocalCluster cluster) {
+        String id = cluster.leader();
+        RatisMember leader = cluster.store(id).current();
+        cluster.store(id).admin().removeMember(id);
+        return leader;
     }
 
     /** Returns the leader's next request, with a configuration in which all members vote. */

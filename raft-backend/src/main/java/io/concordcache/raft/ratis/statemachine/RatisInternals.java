@@ -17,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.ResourceSemaphore;
 import org.slf4j.Logger;
@@ -146,6 +147,23 @@ public final class RatisInternals {
             field(server.getClass(), "leaderStepDownWaitTime")
                     .set(server, server.properties().maxRpcTimeout());
             field(server.getClass(), "divisionProperties").set(server, timeout);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw otherVersion(e);
+        }
+    }
+
+    /**
+     * Installs a {@link ServerLifeCycle}, which shares its state with the original.
+     *
+     * @throws StartException if this is another version of Ratis
+     */
+    void closeOutsideServerLock() {
+        try {
+            Field lifeCycle = field(server.getClass(), "lifeCycle");
+            Field current = field(LifeCycle.class, "current");
+            LifeCycle replacement = new ServerLifeCycle(server);
+            current.set(replacement, get(current, get(lifeCycle, server)));
+            lifeCycle.set(server, replacement);
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw otherVersion(e);
         }

@@ -181,6 +181,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                     server.properties(),
                     operationTimeout,
                     () -> state().footprint().entries()));
+            internals.closeOutsideServerLock();
         }
         MemberLog log =
                 new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
