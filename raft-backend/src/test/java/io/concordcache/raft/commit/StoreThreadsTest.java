@@ -94,6 +94,9 @@ class StoreThreadsTest {
                             retained = new Object[] {retained};
                         }
                     });
+            // Initializes the JDK's classes for printing. A class whose initializer runs out of heap can never be used
+            // again.
+            System.out.println("filling the heap");
             filler.start();
             filler.join();
             retained = null;
