@@ -90,6 +90,16 @@ final class GroupMembership {
         return in == null ? List.of() : members(configuration(in).all());
     }
 
+    /** Returns whether the group consists of this server alone. A leader that removes itself also sees a group of one, but is not in it. */
+    boolean isSoleMember() {
+        RaftServer.Division in = division.get();
+        if (in == null) {
+            return false;
+        }
+        List<RaftPeer> all = configuration(in).all().toList();
+        return all.size() == 1 && all.get(0).getId().equals(id);
+    }
+
     private static List<Member> members(Stream<RaftPeer> peers) {
         return peers.map(RaftPeers::member).toList();
     }

@@ -228,7 +228,7 @@ public final class RatisMember implements AutoCloseable {
 
     /** Returns whether this member is the leader and the only member. */
     public boolean leadsAlone() {
-        return isLeader() && members().size() == 1;
+        return isLeader() && membership.isSoleMember();
     }
 
     public boolean isLeader() {

@@ -217,6 +217,7 @@ public final class TcpProxy implements AutoCloseable {
                         .write(text.replace(CLIENT_CLUSTER, "concord").getBytes(StandardCharsets.ISO_8859_1));
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(read / bytesPerMilli));
             }
+            resumed.join(); // a paused link does not forward the end of the stream either
         } catch (IOException e) {
             // either side has closed
         }

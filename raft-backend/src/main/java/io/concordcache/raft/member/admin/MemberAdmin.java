@@ -46,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -404,11 +405,11 @@ public final class MemberAdmin
                     added + " is not waiting to join; check the address. A new member needs join and a new directory"
                             + " (its response was " + answer + ")");
         }
-        if (member.members().size() == 2) {
-            clients.revokeAllAndWait(); // a sole member granted client leases that the others do not know of,
-            // and they may soon form a quorum without it
-        }
-        CompletableFuture<?> done = levels.admit(here, () -> member.changeMembership(now, next));
+        Supplier<CompletableFuture<?>> change = () -> member.changeMembership(now, next);
+        // The log has no record of a sole member's client leases, so a later quorum without this member would not wait
+        // for them.
+        CompletableFuture<?> done =
+                levels.admit(here, now.all().size() == 1 ? () -> clients.withoutLeases(change) : change);
         if (last == null || last.done.isDone()) {
             latestAddition = new Addition(added, done);
         }

@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -94,6 +95,9 @@ public final class ClientLeaseManager implements LogObserver {
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteReads = new LongAdder();
     private final AtomicBoolean waking = new AtomicBoolean();
+    /** The number of unfinished calls of {@link #withoutLeases}. */
+    private final AtomicInteger suspensions = new AtomicInteger();
+
     private final ExecutorService sender = Executors.newCachedThreadPool(StoreThreads.daemon("concord-drops"));
     /** Null until the log is open. */
     private volatile @Nullable SubLeases leases;
@@ -119,7 +123,7 @@ public final class ClientLeaseManager implements LogObserver {
         BufferPool.BorrowingAccount index = pool.borrowingAccount();
         this.budget = new IndexBudget(JvmHeap.layout(), index::limit, index::add);
         this.longest = longest;
-        this.own = own;
+        this.own = now -> suspensions.get() > 0 ? 0 : own.applyAsLong(now);
         this.scheduler = scheduler;
         this.file = directory == null ? null : directory.resolve(FILE);
         this.confirmed = confirmed;
@@ -426,10 +430,23 @@ public final class ClientLeaseManager implements LogObserver {
         }
     }
 
-    /** Revokes all client leases, and blocks until the clients acknowledge or the leases expire. */
-    public void revokeAllAndWait() {
-        revokeAll();
-        var unused = awaitEnd(longest);
+    /**
+     * Revokes all client leases, blocks until the clients acknowledge or the leases expire, and then starts the action. Grants no lease
+     * until the action has completed.
+     */
+    public CompletableFuture<?> withoutLeases(Supplier<CompletableFuture<?>> action) {
+        suspensions.incrementAndGet();
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        try {
+            revokeAll();
+            if (!awaitEnd(longest) && Thread.currentThread().isInterrupted()) {
+                throw new StoreUnavailableException("not done: interrupted");
+            }
+            done = action.get();
+            return done;
+        } finally {
+            var unused = done.whenComplete((result, failure) -> suspensions.decrementAndGet());
+        }
     }
 
     /** Waits until no client holds a lease or the timeout elapses. Returns whether none holds one. */
