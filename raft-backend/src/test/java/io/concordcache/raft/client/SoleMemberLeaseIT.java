@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("slow")
 class SoleMemberLeaseIT {
-    /** Outlasts two membership changes and an election. */
-    private static final Duration LEASE = Duration.ofSeconds(5);
+    /** Outlasts two membership changes and an election, but ends well before a joining member gives up on a paused one. */
+    private static final Duration LEASE = Duration.ofSeconds(3);
 
     private static final NearBounds BOUNDS = new NearBounds(100, Duration.ofSeconds(1));
     private static final String FAILED = "the read failed";

@@ -102,6 +102,9 @@ public final class ClientLeaseManager implements LogObserver {
     /** Null until the log is open. */
     private volatile @Nullable SubLeases leases;
 
+    /** The longest lease that a client may hold, including those from before a restart with another setting. */
+    private volatile Duration longestHeld;
+
     private volatile boolean marked;
     private volatile boolean ended;
 
@@ -123,6 +126,7 @@ public final class ClientLeaseManager implements LogObserver {
         BufferPool.BorrowingAccount index = pool.borrowingAccount();
         this.budget = new IndexBudget(JvmHeap.layout(), index::limit, index::add);
         this.longest = longest;
+        this.longestHeld = longest;
         this.own = now -> suspensions.get() > 0 ? 0 : own.applyAsLong(now);
         this.scheduler = scheduler;
         this.file = directory == null ? null : directory.resolve(FILE);
@@ -142,7 +146,8 @@ public final class ClientLeaseManager implements LogObserver {
         SubLeases granting = new SubLeases(
                 own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
         if (file != null && Files.exists(file)) {
-            granting.awaitEarlierLeases(Math.max(longest.toNanos(), readMarker(file)), System.nanoTime());
+            longestHeld = Duration.ofNanos(Math.max(longest.toNanos(), readMarker(file)));
+            granting.awaitEarlierLeases(longestHeld.toNanos(), System.nanoTime());
         }
         leases = granting;
     }
@@ -364,10 +369,13 @@ public final class ClientLeaseManager implements LogObserver {
     }
 
     private void completeWaiters() {
-        long upTo = confirmed();
         List<Waiter> served = new ArrayList<>();
+        long upTo;
         boolean left;
         synchronized (waiters) {
+            // The index falls when an entry is held back, so a value from before a waiter was added says nothing about
+            // that waiter.
+            upTo = confirmed();
             for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
                 Waiter waiter = each.next();
                 if (waiter.index <= upTo) {
@@ -413,7 +421,7 @@ public final class ClientLeaseManager implements LogObserver {
         SubLeases granting = leases;
         if (granting != null) {
             sendInvalidations(granting.replacing(lastIndex, System.nanoTime()));
-            awaitEnd(longest);
+            awaitEnd(longestHeld);
         }
     }
 
@@ -433,14 +441,16 @@ public final class ClientLeaseManager implements LogObserver {
     /**
      * Revokes all client leases, blocks until the clients acknowledge or the leases expire, and then starts the action. Grants no lease
      * until the action has completed.
+     *
+     * @throws StoreUnavailableException if the wait was interrupted; the action has not started then
      */
     public CompletableFuture<?> withoutLeases(Supplier<CompletableFuture<?>> action) {
         suspensions.incrementAndGet();
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
         try {
             revokeAll();
-            if (!awaitEnd(longest) && Thread.currentThread().isInterrupted()) {
-                throw new StoreUnavailableException("not done: interrupted");
+            if (!awaitEnd(longestHeld)) {
+                throw new StoreUnavailableException("not done: clients still hold read leases; try again");
             }
             done = action.get();
             return done;

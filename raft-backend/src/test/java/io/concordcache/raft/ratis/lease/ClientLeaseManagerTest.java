@@ -1,39 +1,130 @@
 package io.concordcache.raft.ratis.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.near.SubLeaseGrant;
+import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.tls.PeerCertificate;
+import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Timeout(60)
 class ClientLeaseManagerTest {
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Caller caller = new Caller("test", PeerCertificate.NOBODY, null);
+
+    @TempDir
+    private Path directory;
+
     private ClientLeaseManager leases;
 
-    @Test
-    void aWriteCompletesIfTheLeasesFromBeforeARestartExpireJustAfterItsCheck(@TempDir Path directory) throws Exception {
-        Files.writeString(directory.resolve("client-leases"), "0");
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try {
-            Runnable afterCheck = () -> await().until(() -> leases.confirmed() == Long.MAX_VALUE);
-            leases = new ClientLeaseManager(
-                    Duration.ofMillis(200),
-                    now -> Long.MAX_VALUE,
-                    timer,
-                    directory,
-                    afterCheck,
-                    new BufferPool(MemoryBudget.unshared()));
-            leases.opened(5);
+    @AfterEach
+    void stopTimer() {
+        timer.shutdownNow();
+    }
 
-            assertThat(leases.await(6)).succeedsWithin(Duration.ofSeconds(5));
-        } finally {
-            timer.shutdown();
+    private void open(Duration lease, Runnable afterCheck) {
+        leases = new ClientLeaseManager(
+                lease, now -> Long.MAX_VALUE, timer, directory, afterCheck, new BufferPool(MemoryBudget.unshared()));
+        leases.opened(5);
+    }
+
+    private long grant(String client) {
+        return leases.grant(client, SubLeaseGrant.NO_LEASE, caller).lease();
+    }
+
+    @Test
+    void aWriteCompletesIfTheLeasesFromBeforeARestartExpireJustAfterItsCheck() throws Exception {
+        Files.writeString(directory.resolve("client-leases"), "0");
+        open(Duration.ofMillis(200), () -> await().until(() -> leases.confirmed() == Long.MAX_VALUE));
+
+        assertThat(leases.await(6)).succeedsWithin(Duration.ofSeconds(5));
+    }
+
+    /** The test holds the lock of the waiting writes, to pause a thread that began its check before the write was held back. */
+    @Test
+    void aCheckThatBeganBeforeAWriteWasHeldBackDoesNotCompleteIt() throws Exception {
+        open(Duration.ofMinutes(10), () -> {});
+        long silent = grant("silent");
+        long leaving = grant("leaving");
+        Field waiters = ClientLeaseManager.class.getDeclaredField("waiters");
+        waiters.setAccessible(true);
+        Thread check = new Thread(() -> leases.invalidated(leaving, 0, false, caller));
+
+        CompletableFuture<Void> write;
+        synchronized (waiters.get(leases)) {
+            check.start();
+            await().until(() -> check.getState() == Thread.State.BLOCKED);
+            leases.revokeAll();
+            write = leases.await(6);
         }
+        check.join();
+
+        assertThat(write).isNotDone();
+        leases.invalidated(silent, 0, false, caller);
+        assertThat(write).isCompleted();
+    }
+
+    @Test
+    void noLeaseIsGrantedUntilAnActionWithoutLeasesHasCompleted() {
+        open(Duration.ofMinutes(10), () -> {});
+        CompletableFuture<Void> action = new CompletableFuture<>();
+
+        var unused = leases.withoutLeases(() -> action);
+        assertThat(grant("client")).isEqualTo(SubLeaseGrant.NO_LEASE);
+
+        action.completeExceptionally(new IOException("failed"));
+        assertThat(grant("client")).isNotEqualTo(SubLeaseGrant.NO_LEASE);
+    }
+
+    @Test
+    void leasesAreGrantedAgainIfAnActionWithoutLeasesCannotStart() {
+        open(Duration.ofMinutes(10), () -> {});
+
+        assertThatThrownBy(() -> leases.withoutLeases(() -> {
+                    throw new IllegalStateException("refused");
+                }))
+                .hasMessage("refused");
+
+        assertThat(grant("client")).isNotEqualTo(SubLeaseGrant.NO_LEASE);
+    }
+
+    @Test
+    void anActionWithoutLeasesWaitsForLongerLeasesFromBeforeARestart() throws Exception {
+        restartWithAShorterLease();
+
+        assertThat(leases.withoutLeases(() -> CompletableFuture.completedFuture(leases.confirmed()))
+                        .join())
+                .isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aSnapshotWaitsForLongerLeasesFromBeforeARestart() throws Exception {
+        restartWithAShorterLease();
+
+        leases.replacing(9);
+
+        assertThat(leases.confirmed()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    private void restartWithAShorterLease() throws IOException {
+        Files.writeString(
+                directory.resolve("client-leases"),
+                String.valueOf(Duration.ofMillis(500).toNanos()));
+        open(Duration.ofMillis(10), () -> {});
     }
 }
