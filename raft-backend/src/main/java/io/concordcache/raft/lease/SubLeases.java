@@ -542,9 +542,9 @@ public final class SubLeases {
             for (Lease lease : leases.values()) {
                 for (PendingInvalidation pending : lease.unacknowledged.values()) {
                     if (pending.index > at && pending.index != Long.MAX_VALUE) {
+                        hold(at); // first, because confirmed() reads holdsBack without the lock
                         release(pending.index);
                         pending.index = at;
-                        hold(at);
                     }
                 }
             }

@@ -10,11 +10,14 @@ import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.near.EntryDigest;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
@@ -25,7 +28,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -114,6 +119,65 @@ class ClientLeaseIT {
                 });
             }
         }
+    }
+
+    /** The former leader has committed the write, and reports that in its replies to the new leader's heartbeats. */
+    @Test
+    void aNewLeaderWaitsForAClientOfTheFormerLeaderThatHasNotInvalidatedAKey() throws Exception {
+        Duration lease = Duration.ofSeconds(4);
+        try (LocalCluster cluster = LocalCluster.start(
+                        LocalCluster.freeMembers(3),
+                        settings -> RecordCopier.with(
+                                settings, Map.of("readLease", lease, "operationTimeout", Duration.ofSeconds(30))));
+                MemberChannels client = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+            long cache = TextCache.create(cluster.store("m1"));
+            TextCache.put(cluster.store("m1"), cache, "k", "old");
+            int leader = cluster.members().stream().map(Member::id).toList().indexOf(cluster.leader());
+            Member address = cluster.members().get(leader);
+            String successor = cluster.members().get((leader + 1) % 3).id();
+            MemberStore former = cluster.store(address.id());
+            MemberStore next = cluster.store(successor);
+            long leaseEnd = await().atMost(Duration.ofSeconds(30))
+                    .ignoreExceptions()
+                    .until(() -> cacheKey(client, address, cache), Objects::nonNull);
+
+            CompletableFuture<Long> acknowledged = LocalCluster.inBackground(() -> {
+                TextCache.put(former, cache, "k", "new");
+                return System.nanoTime();
+            });
+            await().pollInterval(Duration.ofMillis(10))
+                    .until(() -> former.stateMachine()
+                            .getAll(cache, List.of(TextCache.bytes("k")))
+                            .get(0)
+                            .value()
+                            .equals(TextCache.bytes("new")));
+            long applied = former.stateMachine().leases().applied();
+            former.admin().transferLeadership(successor);
+
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> next.stateMachine().leases().stable() >= applied);
+            long stable = System.nanoTime();
+            assertThat(acknowledged.get() - leaseEnd)
+                    .as("from the end of the lease to the acknowledgement")
+                    .isPositive();
+            assertThat(stable - leaseEnd)
+                    .as("from the end of the lease until the write is stable")
+                    .isPositive();
+        }
+    }
+
+    /** Caches the key as a client that ignores invalidations. Returns when its lease ends, or null if the member refuses. */
+    private static Long cacheKey(MemberChannels client, Member member, long cache) {
+        Duration timeout = Duration.ofSeconds(10);
+        Request.Read read = new Request.Read(cache, List.of(TextCache.bytes("k")), ReadLevel.LINEARIZABLE, 0);
+        var unused = client.call(member, read, timeout).join();
+        long asked = System.nanoTime();
+        Response.LeaseGrant grant = (Response.LeaseGrant)
+                client.call(member, new Request.Lease("silent", 0), timeout).join();
+        Response.LeasedEntries entries =
+                (Response.LeasedEntries) client.call(member, new Request.ReadUnderLease(read, grant.lease()), timeout)
+                        .join();
+        return entries.cacheable().get(0) ? asked + grant.nanos() : null;
     }
 
     private static LeasedClients held(CacheStore store) {

@@ -15,6 +15,7 @@ import io.concordcache.raft.near.SubLeaseGrant;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,28 @@ class SubLeasesTest {
 
     private long open(String client, long now) {
         return leases.renew(client, SubLeaseGrant.NO_LEASE, now).lease();
+    }
+
+    /** {@link SubLeases#confirmed} takes no lock while nothing is held back. */
+    @Test
+    void anInvalidationHoldsTheLogBackThroughoutATruncation() {
+        index = 300_000;
+        assertThat(keeps(open("silent", 0), 1, 0)).isTrue();
+        assertThat(append(1, 0)).hasSize(1);
+
+        CompletableFuture<Void> truncations = CompletableFuture.runAsync(() -> {
+            for (long at = index - 1; at > 0; at--) {
+                var unused = leases.appending(at, 0, List.of(), 0);
+            }
+        });
+        long highest = -1;
+        while (!truncations.isDone()) {
+            highest = Math.max(highest, leases.confirmed(0));
+        }
+
+        assertThat(truncations).isCompleted();
+        assertThat(highest).isLessThan(index);
+        assertThat(leases.confirmed(0)).isZero();
     }
 
     @Test

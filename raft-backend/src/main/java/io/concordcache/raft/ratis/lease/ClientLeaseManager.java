@@ -99,7 +99,7 @@ public final class ClientLeaseManager implements LogObserver {
     private final AtomicInteger suspensions = new AtomicInteger();
 
     private final ExecutorService sender = Executors.newCachedThreadPool(StoreThreads.daemon("concord-drops"));
-    /** Null until the log is open. */
+    /** Null until the log is open, and if leases are disabled and were before the restart too. */
     private volatile @Nullable SubLeases leases;
 
     /** The longest lease that a client may hold, including those from before a restart with another setting. */
@@ -140,23 +140,27 @@ public final class ClientLeaseManager implements LogObserver {
         if (earlier != null) { // the Raft server has restarted, possibly from a snapshot of another member
             sendInvalidations(earlier.replacing(lastIndex, System.nanoTime()));
         }
-        if (longest.isZero() || earlier != null) {
+        Path marker = file != null && Files.exists(file) ? file : null;
+        if (earlier != null || (longest.isZero() && marker == null)) {
             return;
         }
         SubLeases granting = new SubLeases(
                 own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
-        if (file != null && Files.exists(file)) {
-            longestHeld = Duration.ofNanos(Math.max(longest.toNanos(), readMarker(file)));
+        if (marker != null) {
+            longestHeld = Duration.ofNanos(Math.max(longest.toNanos(), readMarker(marker)));
             granting.awaitEarlierLeases(longestHeld.toNanos(), System.nanoTime());
         }
         leases = granting;
+        if (marker != null) {
+            wakeLater();
+        }
     }
 
     // Clients
 
     /** Returns whether leases are enabled, and this member is not shutting down. */
     public boolean isGranting() {
-        return leases != null && !ended;
+        return leases != null && !longest.isZero() && !ended;
     }
 
     /**
@@ -186,7 +190,7 @@ public final class ClientLeaseManager implements LogObserver {
 
     private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeaseGrant> renewal) {
         SubLeases granting = leases;
-        if (granting == null || ended || !ensureMarker()) {
+        if (granting == null || !isGranting() || !ensureMarker(granting)) {
             return new Response.LeaseGrant(SubLeaseGrant.NO_LEASE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = System.nanoTime();
@@ -200,8 +204,8 @@ public final class ClientLeaseManager implements LogObserver {
     }
 
     /** Writes the marker file if necessary. Returns false if that fails. */
-    private boolean ensureMarker() {
-        return marked || file == null || writeMarker(file);
+    private boolean ensureMarker(SubLeases granting) {
+        return marked || file == null || writeMarker(file, granting);
     }
 
     /** Returns the longest lease duration of the previous run, in nanoseconds. */
@@ -214,9 +218,10 @@ public final class ClientLeaseManager implements LogObserver {
         }
     }
 
-    private synchronized boolean writeMarker(Path mark) {
+    private synchronized boolean writeMarker(Path mark, SubLeases granting) {
+        Duration lease = granting.allLeasesEnded(System.nanoTime()) ? longest : longestHeld;
         try {
-            DurableFiles.replace(mark, String.valueOf(longest.toNanos()).getBytes(StandardCharsets.UTF_8));
+            DurableFiles.replace(mark, String.valueOf(lease.toNanos()).getBytes(StandardCharsets.UTF_8));
             marked = true;
             return true;
         } catch (IOException e) {
@@ -480,7 +485,7 @@ public final class ClientLeaseManager implements LogObserver {
         ended = true;
         revokeAll();
         boolean over = awaitEnd(timeout);
-        if (over && marked && file != null) {
+        if (over && leases != null && file != null) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {

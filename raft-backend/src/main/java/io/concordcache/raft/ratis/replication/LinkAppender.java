@@ -608,7 +608,7 @@ public final class LinkAppender extends LogAppenderBase {
             case SUCCESS -> {
                 succeeded();
                 getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
-                long matched = sent == null ? reply.getMatchIndex() : matched(reply, sent.firstIndex);
+                long matched = sent == null ? reply.getMatchIndex() : matched(reply, sent.firstIndex, sent.commit);
                 if (getFollower().updateMatchIndex(matched)) {
                     getFollower().updateNextIndex(matched + 1);
                     getLeaderState().onFollowerSuccessAppendEntries(getFollower());
@@ -634,9 +634,12 @@ public final class LinkAppender extends LogAppenderBase {
      * entries are inferred, so this commits nothing.
      *
      * @param firstIndex the index of the request's first entry, or the index after its previous entry
+     * @param stable the request's commit index. A former leader may report a higher one, whose entries it must not acknowledge until
+     *     its clients have invalidated their keys
      */
-    static long matched(AppendEntriesReplyProto reply, long firstIndex) {
-        return Math.max(reply.getMatchIndex(), Math.min(firstIndex - 1, reply.getFollowerCommit()));
+    static long matched(AppendEntriesReplyProto reply, long firstIndex, long stable) {
+        long committed = Math.min(stable, reply.getFollowerCommit());
+        return Math.max(reply.getMatchIndex(), Math.min(firstIndex - 1, committed));
     }
 
     private void succeeded() {

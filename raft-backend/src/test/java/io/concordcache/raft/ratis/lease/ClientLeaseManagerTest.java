@@ -49,7 +49,7 @@ class ClientLeaseManagerTest {
 
     @Test
     void aWriteCompletesIfTheLeasesFromBeforeARestartExpireJustAfterItsCheck() throws Exception {
-        Files.writeString(directory.resolve("client-leases"), "0");
+        writeMarker(Duration.ZERO);
         open(Duration.ofMillis(200), () -> await().until(() -> leases.confirmed() == Long.MAX_VALUE));
 
         assertThat(leases.await(6)).succeedsWithin(Duration.ofSeconds(5));
@@ -121,10 +121,60 @@ class ClientLeaseManagerTest {
         assertThat(leases.confirmed()).isEqualTo(Long.MAX_VALUE);
     }
 
+    @Test
+    void aMemberThatRestartsWithoutLeasesWaitsForTheEarlierOnes() throws Exception {
+        writeMarker(Duration.ofMinutes(10));
+        open(Duration.ZERO, () -> {});
+
+        assertThat(leases.await(6)).isNotDone();
+        assertThat(leases.isGranting()).isFalse();
+        assertThat(grant("client")).isEqualTo(SubLeaseGrant.NO_LEASE);
+    }
+
+    @Test
+    void aGracefulShutdownRemovesTheMarkerOfEarlierLeasesThatHaveExpired() throws Exception {
+        writeMarker(Duration.ofMillis(10));
+        open(Duration.ZERO, () -> {});
+
+        assertThat(leases.shutDown(Duration.ofSeconds(30))).isTrue();
+        assertThat(marker()).doesNotExist();
+    }
+
+    @Test
+    void theMarkerKeepsTheLongerDurationUntilTheEarlierLeasesHaveExpired() throws Exception {
+        writeMarker(Duration.ofMinutes(10));
+        open(Duration.ofSeconds(1), () -> {});
+
+        var unused = grant("client");
+
+        assertThat(marker()).hasContent(String.valueOf(Duration.ofMinutes(10).toNanos()));
+    }
+
+    /** A leader's writes do not call {@code await}, and without followers no reply makes it check again. */
+    @Test
+    void theMemberIsNotifiedWhenTheLeasesFromBeforeARestartHaveExpired() throws Exception {
+        CompletableFuture<Void> notified = new CompletableFuture<>();
+        writeMarker(Duration.ZERO);
+
+        open(Duration.ofMillis(50), () -> {
+            if (leases.confirmed() == Long.MAX_VALUE) {
+                notified.complete(null);
+            }
+        });
+
+        assertThat(notified).succeedsWithin(Duration.ofSeconds(10));
+    }
+
     private void restartWithAShorterLease() throws IOException {
-        Files.writeString(
-                directory.resolve("client-leases"),
-                String.valueOf(Duration.ofMillis(500).toNanos()));
+        writeMarker(Duration.ofMillis(500));
         open(Duration.ofMillis(10), () -> {});
+    }
+
+    private Path marker() {
+        return directory.resolve("client-leases");
+    }
+
+    private void writeMarker(Duration lease) throws IOException {
+        Files.writeString(marker(), String.valueOf(lease.toNanos()));
     }
 }

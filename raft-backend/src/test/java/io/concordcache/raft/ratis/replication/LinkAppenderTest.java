@@ -145,13 +145,17 @@ class LinkAppenderTest {
     void aHeartbeatConfirmsTheCommittedEntriesBeforeIt() {
         AppendEntriesReplyProto.Builder reply =
                 AppendEntriesReplyProto.newBuilder().setMatchIndex(-1);
-        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 49))
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 49, 48))
                 .isEqualTo(48);
-        assertThat(LinkAppender.matched(reply.setFollowerCommit(40).build(), 49))
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(40).build(), 49, 48))
                 .isEqualTo(40);
-        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 10))
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 10, 48))
                 .isEqualTo(9);
-        assertThat(LinkAppender.matched(reply.setMatchIndex(60).build(), 49)).isEqualTo(60);
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 49, 45))
+                .as("a former leader has committed entries that are not stable")
+                .isEqualTo(45);
+        assertThat(LinkAppender.matched(reply.setMatchIndex(60).build(), 49, 48))
+                .isEqualTo(60);
     }
 
     /** Otherwise each write would wake each learner. */
