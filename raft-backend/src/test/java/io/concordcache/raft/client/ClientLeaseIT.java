@@ -151,7 +151,7 @@ class ClientLeaseIT {
                             .get(0)
                             .value()
                             .equals(TextCache.bytes("new")));
-            long applied = former.stateMachine().leases().applied();
+            long applied = former.stateMachine().newestIndex();
             former.admin().transferLeadership(successor);
 
             await().atMost(Duration.ofSeconds(30))
