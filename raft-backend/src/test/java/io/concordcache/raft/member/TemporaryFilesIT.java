@@ -76,6 +76,19 @@ class TemporaryFilesIT extends FilesFixture {
     }
 
     @Test
+    void theRemovalOfLeftoversDoesNotWriteThroughALink() throws IOException {
+        Path foreign = Files.writeString(temporary.resolve("concord.lock"), "another store's");
+        try (StoreDirectory linked = StoreDirectory.temporary(true, 0)) {
+            Directories.delete(linked.path());
+            Files.createSymbolicLink(linked.path(), temporary);
+
+            StoreDirectory.temporary(true, 0).close();
+
+            assertThat(foreign).hasContent("another store's");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aClusterKeepsItsEntries() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> inMemory(settings, 50))) {

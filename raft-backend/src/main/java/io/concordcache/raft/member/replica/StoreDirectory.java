@@ -15,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
@@ -96,7 +97,7 @@ public final class StoreDirectory implements AutoCloseable {
         }
         if (Files.notExists(path.resolve(LOCK_FILE))) {
             lock.file().close();
-            FileChannel locked = lockFile(path);
+            FileChannel locked = lockFile(path, StandardOpenOption.CREATE);
             if (locked == null) {
                 throw new IOException(path + " was locked by another process");
             }
@@ -186,7 +187,7 @@ public final class StoreDirectory implements AutoCloseable {
             throw new StartException("the directory " + path + " cannot be created: " + reason(e), e);
         }
         try {
-            Lock lock = lock(path);
+            Lock lock = lock(path, StandardOpenOption.CREATE);
             if (lock == null) {
                 throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
                         + "); give each store its own directory, or stop the other one first");
@@ -234,7 +235,7 @@ public final class StoreDirectory implements AutoCloseable {
     private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
         for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
             Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
-            Lock lock = lock(path);
+            Lock lock = lock(path, StandardOpenOption.CREATE);
             if (lock != null && Files.exists(path.resolve(LOCK_FILE))) {
                 return new StoreDirectory(path, lock, true, !inCluster);
             }
@@ -249,7 +250,9 @@ public final class StoreDirectory implements AutoCloseable {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
             for (Path leftover : found) {
                 // A directory without a lock file is being created by another process.
-                if (Files.isWritable(leftover) && Files.exists(leftover.resolve(LOCK_FILE))) {
+                if (Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)
+                        && Files.isWritable(leftover)
+                        && Files.exists(leftover.resolve(LOCK_FILE))) {
                     removeUnlessLocked(leftover);
                 }
             }
@@ -258,8 +261,9 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
+    /** Creates no lock file: the directory may have been deleted or replaced since it was found. */
     private static void removeUnlessLocked(Path leftover) {
-        try (Lock held = lock(leftover)) {
+        try (Lock held = lock(leftover, LinkOption.NOFOLLOW_LINKS)) {
             if (held != null) {
                 LOG.info("removing {}, which a terminated process left behind", leftover);
                 Directories.delete(leftover);
@@ -272,15 +276,17 @@ public final class StoreDirectory implements AutoCloseable {
     /**
      * Locks the directory; returns null if it is already locked. Does not even open a lock file that this JVM holds:
      * closing it would release the lock (POSIX), and another process could take or remove the directory.
+     *
+     * @param option how to open the lock file, besides for reading and writing
      */
-    private static @Nullable Lock lock(Path directory) throws IOException {
+    private static @Nullable Lock lock(Path directory, OpenOption option) throws IOException {
         String held = held(directory);
         if (System.getProperties().putIfAbsent(held, "yes") != null) {
             return null;
         }
         FileChannel channel = null;
         try {
-            channel = lockFile(directory);
+            channel = lockFile(directory, option);
             return channel == null ? null : new Lock(held, channel);
         } finally {
             if (channel == null) {
@@ -297,12 +303,9 @@ public final class StoreDirectory implements AutoCloseable {
         return HELD + directory.toRealPath();
     }
 
-    private static @Nullable FileChannel lockFile(Path directory) throws IOException {
+    private static @Nullable FileChannel lockFile(Path directory, OpenOption option) throws IOException {
         FileChannel channel = FileChannel.open(
-                directory.resolve(LOCK_FILE),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.READ);
+                directory.resolve(LOCK_FILE), option, StandardOpenOption.WRITE, StandardOpenOption.READ);
         boolean isLocked = false;
         try {
             if (channel.tryLock() != null) {
