@@ -234,7 +234,8 @@ final class AssociationEntities {
                 name = "project_id",
                 foreignKey =
                         @ForeignKey(
-                                foreignKeyDefinition = "foreign key (project_id) references Project on delete cascade"))
+                                foreignKeyDefinition =
+                                        "foreign key (project_id) references Project (id) on delete cascade"))
         Project project;
     }
 

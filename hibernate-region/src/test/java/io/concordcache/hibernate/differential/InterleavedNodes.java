@@ -80,6 +80,7 @@ final class InterleavedNodes implements AutoCloseable {
         settings.putAll(more);
         settings.put("hibernate.connection.url", connections.url());
         settings.put("hibernate.connection.provider_class", connections);
+        settings.put("hibernate.hbm2ddl.halt_on_error", "true");
         nodes = deployment.open(settings, entities);
         settings.put("hibernate.hbm2ddl.auto", "none");
         reference = openWith(Comparison.NO_CACHE);

@@ -100,6 +100,9 @@ enum Model {
     /** Returns new, mutable settings that all session factories on this database must share. */
     Map<String, Object> databaseSettings(String url) {
         Map<String, Object> settings = new HashMap<>(Map.of("hibernate.connection.url", url));
+        // By default Hibernate only logs a rejected constraint, and the test would run on another schema than the model
+        // has.
+        settings.put("hibernate.hbm2ddl.halt_on_error", "true");
         if (hasHistory()) {
             settings.put(History.SETTING, new History());
         }
