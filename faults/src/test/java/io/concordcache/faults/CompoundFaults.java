@@ -2,6 +2,7 @@ package io.concordcache.faults;
 
 import io.concordcache.faults.FaultInjector.Injected;
 import io.concordcache.faults.FaultInjector.ViolationException;
+import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import java.io.IOException;
@@ -133,9 +134,13 @@ final class CompoundFaults {
         return nodes.isAlive(id) && nodes.ask(id, command).startsWith("ok") ? "ok" : null;
     }
 
-    /** Reads the keys written since this time. */
+    /** Reads the keys written since this time, one after the other. Their number grows with time, so the timeout does too. */
     private void readWrittenSince(String id, long since) {
-        FaultInjector.await(id + " reads what was written before", RECALL_SECONDS, () -> ok(id, "recall " + since));
+        long seconds = RECALL_SECONDS + 2 * TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - since);
+        FaultInjector.await(id + " reads what was written before", seconds, () -> {
+            String said = nodes.isAlive(id) ? Child.await(nodes.begin(id, "recall " + since), seconds) : "ended";
+            return said.equals("ok") ? said : null;
+        });
     }
 
     // Loss of a majority
