@@ -32,13 +32,17 @@ final class FaultyStore implements InvocationHandler {
     /** With the applications' lock timeout. */
     private static final long STANDING_TTL_MILLIS = 8_000;
 
+    private static final Outcome HELD = new Outcome(Outcome.Status.HELD, 0, null, 0);
     private static final Bytes DEMAND = Bytes.wrap(new byte[] {'Q'});
     private static final ThreadLocal<Long> LOCKS_OF_THREAD = ThreadLocal.withInitial(() -> 0L);
 
     /** A safeguard to disable, to prove that the test detects its absence. */
     enum Canary {
         NONE,
-        /** Soft locks expire immediately, so changes are not visible to the cache until after the commit. */
+        /**
+         * Soft locks expire immediately, so a reader can cache the old state before the commit. The unlock reports success, or the writer would
+         * clear its regions and leave too few hits to find a stale one.
+         */
         NO_LOCK,
         /** An early lock counts as acknowledged while it is still in flight. */
         COMMIT_BEFORE_ACK,
@@ -112,6 +116,9 @@ final class FaultyStore implements InvocationHandler {
             arguments[0] =
                     new Command.SoftLock(lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks());
         }
+        if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftUnlock) {
+            return method.getName().equals("submit") ? CompletableFuture.completedFuture(List.of(HELD)) : HELD;
+        }
         if (!FAIL.contains(method.getName()) || ThreadLocalRandom.current().nextInt(1000) >= failing) {
             Object result = call(method, arguments);
             return result instanceof EntryReader reader
@@ -147,9 +154,7 @@ final class FaultyStore implements InvocationHandler {
         notes.count(Kind.EARLY_LOCK);
         CompletableFuture<List<Outcome>> outcomes = late(lock);
         WriteAttempt.dieSoonAt(WriteAttempt.Point.LOCK_SENT);
-        return canary == Canary.COMMIT_BEFORE_ACK
-                ? CompletableFuture.completedFuture(List.of(new Outcome(Outcome.Status.HELD, 0, null, 0)))
-                : outcomes;
+        return canary == Canary.COMMIT_BEFORE_ACK ? CompletableFuture.completedFuture(List.of(HELD)) : outcomes;
     }
 
     private CompletableFuture<List<Outcome>> submitUnlock(Command.SoftUnlock unlock) {
