@@ -80,8 +80,8 @@ final class InterleavedNodes implements AutoCloseable {
         settings.putAll(more);
         settings.put("hibernate.connection.url", connections.url());
         settings.put("hibernate.connection.provider_class", connections);
-        // Derby rejects one foreign key of a model, because two paths with different delete rules lead to its table.
-        settings.put("hibernate.hbm2ddl.halt_on_error", String.valueOf(!connections.isDerby()));
+        // As in Model. Derby rejects one foreign key, because two paths with different delete rules lead to its table.
+        settings.put("hibernate.hbm2ddl.halt_on_error", String.valueOf(connections.isMysqlFamily()));
         nodes = deployment.open(settings, entities);
         settings.put("hibernate.hbm2ddl.auto", "none");
         reference = openWith(Comparison.NO_CACHE);
