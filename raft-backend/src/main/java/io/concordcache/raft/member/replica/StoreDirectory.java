@@ -10,11 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -22,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,6 +39,9 @@ public final class StoreDirectory implements AutoCloseable {
     private static final String LOCK_FILE = "concord.lock";
     private static final int CREATE_ATTEMPTS = 5;
     private static final String TEMPORARY_PREFIX = "concord-memory-";
+    /** The JDK appends a random 64-bit number. A user may have given a similar name to a durable store's directory. */
+    private static final Pattern TEMPORARY_NAME = Pattern.compile(TEMPORARY_PREFIX + "[0-9]{10,20}");
+
     private static final String COPY_PREFIX = "copy-";
     private static final String COPY_SUFFIX = ".tmp";
     private static final String LOG_PREFIX = "log_";
@@ -91,8 +97,7 @@ public final class StoreDirectory implements AutoCloseable {
         }
         PrivateFiles.createDirectory(path);
         // Other users may know the name by now, and can write to the parent.
-        if (Files.isSymbolicLink(path)
-                || !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+        if (!isDirectoryOf(owner, path)) {
             throw new IOException(path + " was replaced by a link, or by a directory of another user");
         }
         if (Files.notExists(path.resolve(LOCK_FILE))) {
@@ -187,7 +192,7 @@ public final class StoreDirectory implements AutoCloseable {
             throw new StartException("the directory " + path + " cannot be created: " + reason(e), e);
         }
         try {
-            Lock lock = lock(path, StandardOpenOption.CREATE);
+            Lock lock = lockAndRecordHolder(path);
             if (lock == null) {
                 throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
                         + "); give each store its own directory, or stop the other one first");
@@ -235,7 +240,7 @@ public final class StoreDirectory implements AutoCloseable {
     private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
         for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
             Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
-            Lock lock = lock(path, StandardOpenOption.CREATE);
+            Lock lock = lockAndRecordHolder(path);
             if (lock != null && Files.exists(path.resolve(LOCK_FILE))) {
                 return new StoreDirectory(path, lock, true, !inCluster);
             }
@@ -248,12 +253,19 @@ public final class StoreDirectory implements AutoCloseable {
 
     private static void removeLeftovers(Path parent) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
+            UserPrincipal user = null;
             for (Path leftover : found) {
                 // A directory without a lock file is being created by another process.
-                if (Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)
-                        && Files.isWritable(leftover)
+                if (TEMPORARY_NAME
+                                .matcher(String.valueOf(leftover.getFileName()))
+                                .matches()
                         && Files.exists(leftover.resolve(LOCK_FILE))) {
-                    removeUnlessLocked(leftover);
+                    if (user == null) {
+                        user = ownerOfNewFiles(parent);
+                    }
+                    if (isDirectoryOf(user, leftover)) {
+                        removeUnlessLocked(leftover, user);
+                    }
                 }
             }
         } catch (IOException e) {
@@ -261,16 +273,73 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
+    /** Creates an empty file to find out, because a process in a container may have no user name to look up. */
+    private static UserPrincipal ownerOfNewFiles(Path parent) throws IOException {
+        Path file = Files.createTempFile(parent, "concord-owner-", null);
+        try {
+            return Files.getOwner(file);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Returns false for a link, and for a directory that has been deleted. */
+    private static boolean isDirectoryOf(@Nullable UserPrincipal user, Path path) throws IOException {
+        try {
+            return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                    && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Deletes the lock file last, so that the next start completes a deletion that a crash has interrupted. Does not
+     * enter a directory of another user, who could replace its subdirectories with links during the deletion.
+     */
+    private static void deleteTemporary(Path directory, @Nullable UserPrincipal user) throws IOException {
+        if (!isDirectoryOf(user, directory)) {
+            Files.deleteIfExists(directory);
+            return;
+        }
+        try (DirectoryStream<Path> children =
+                Files.newDirectoryStream(directory, child -> !child.endsWith(LOCK_FILE))) {
+            for (Path child : children) {
+                Directories.delete(child);
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted meanwhile", directory, e);
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e);
+        }
+        Directories.delete(directory);
+    }
+
     /** Creates no lock file: the directory may have been deleted or replaced since it was found. */
-    private static void removeUnlessLocked(Path leftover) {
+    private static void removeUnlessLocked(Path leftover, UserPrincipal user) {
         try (Lock held = lock(leftover, LinkOption.NOFOLLOW_LINKS)) {
             if (held != null) {
                 LOG.info("removing {}, which a terminated process left behind", leftover);
-                Directories.delete(leftover);
+                deleteTemporary(leftover, user);
             }
         } catch (IOException e) {
             LOG.debug("cannot remove {}", leftover, e);
         }
+    }
+
+    /** Locks the directory, and writes the process id for the error message of a second store. */
+    private static @Nullable Lock lockAndRecordHolder(Path directory) throws IOException {
+        Lock lock = lock(directory, StandardOpenOption.CREATE);
+        if (lock != null) {
+            try {
+                lock.file().truncate(0);
+                lock.file().write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
+            } catch (IOException | RuntimeException e) {
+                lock.close();
+                throw e;
+            }
+        }
+        return lock;
     }
 
     /**
@@ -303,16 +372,13 @@ public final class StoreDirectory implements AutoCloseable {
         return HELD + directory.toRealPath();
     }
 
+    /** Writes nothing, so that it also succeeds on a full disk. */
     private static @Nullable FileChannel lockFile(Path directory, OpenOption option) throws IOException {
         FileChannel channel = FileChannel.open(
                 directory.resolve(LOCK_FILE), option, StandardOpenOption.WRITE, StandardOpenOption.READ);
         boolean isLocked = false;
         try {
-            if (channel.tryLock() != null) {
-                channel.truncate(0);
-                channel.write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
-                isLocked = true; // only now: a failed write, as on a full disk, must release the lock
-            }
+            isLocked = channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             LOG.debug("{} is locked by an older release in this process", directory);
         } finally {
@@ -362,7 +428,7 @@ public final class StoreDirectory implements AutoCloseable {
         deleted = true;
         retained.close();
         try {
-            Directories.delete(path);
+            deleteTemporary(path, owner);
         } catch (IOException e) {
             LOG.warn("the temporary directory {} cannot be removed: {}", path, reason(e));
         }
