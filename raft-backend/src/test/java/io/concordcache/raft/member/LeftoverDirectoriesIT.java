@@ -97,12 +97,10 @@ class LeftoverDirectoriesIT {
         List<String> deleted = new ArrayList<>();
         try (WatchService watcher = directory.getFileSystem().newWatchService()) {
             directory.register(watcher, StandardWatchEventKinds.ENTRY_DELETE);
-            // Locked while it is filled, so that a store of another test does not remove it early.
-            try (StoreDirectory filling = StoreDirectory.open(directory)) {
-                for (int i = 0; i < files; i++) {
-                    Files.createFile(filling.path().resolve("log_" + i));
-                }
+            for (int i = 0; i < files; i++) {
+                Files.createFile(directory.resolve("log_" + i));
             }
+            Files.createFile(directory.resolve(LOCK)); // last, or a store of another test could remove the rest early
 
             startAStore();
 
@@ -110,9 +108,12 @@ class LeftoverDirectoriesIT {
                 WatchKey key = watcher.poll(30, TimeUnit.SECONDS);
                 assertThat(key).as("a deletion after %s", deleted).isNotNull();
                 key.pollEvents().forEach(event -> deleted.add(String.valueOf(event.context())));
-                key.reset();
+                if (!key.reset()) { // the directory is gone, and the key will not be queued again
+                    key.pollEvents().forEach(event -> deleted.add(String.valueOf(event.context())));
+                    break;
+                }
             }
         }
-        assertThat(deleted).endsWith(LOCK);
+        assertThat(deleted).hasSize(files + 1).endsWith(LOCK);
     }
 }

@@ -22,6 +22,8 @@ class ReadOnlyRootIT {
     /** The flag {@code bind} confines a remount to the namespace. */
     private static final String CONTAINER = """
             mount -t tmpfs -o "$0" shm /dev/shm
+            eval "$1"
+            shift
             mount --rbind /tmp /tmp
             mount -o remount,bind,ro /tmp
             mount -o remount,bind,ro /
@@ -49,8 +51,12 @@ class ReadOnlyRootIT {
     }
 
     private static String runWithSharedMemory(String mountOptions) {
-        List<String> command = new ArrayList<>(
-                List.of("unshare", "--mount", "--propagation", "private", "sh", "-ec", CONTAINER, mountOptions));
+        return runWithSharedMemory(mountOptions, "");
+    }
+
+    private static String runWithSharedMemory(String mountOptions, String preparation) {
+        List<String> command = new ArrayList<>(List.of(
+                "unshare", "--mount", "--propagation", "private", "sh", "-ec", CONTAINER, mountOptions, preparation));
         command.addAll(Jvm.command("-cp", System.getProperty("java.class.path"), Application.class.getName()));
         return Commands.run(command);
     }
@@ -58,6 +64,20 @@ class ReadOnlyRootIT {
     @Test
     void theDefaultSharedMemoryOfAContainerSuffices() {
         assertThat(runWithSharedMemory("size=64m")).contains("served").doesNotContain("WARN");
+    }
+
+    @Test
+    void aLeftoverThatHasFilledSharedMemoryIsRemoved() {
+        String fillAllBlocksAndInodes = """
+                leftover=/dev/shm/concord-memory-1234567890123456789
+                mkdir $leftover
+                touch $leftover/concord.lock
+                cat /dev/zero >$leftover/snapshot 2>/dev/null || true
+                for i in $(seq 100); do touch $leftover/log_$i 2>/dev/null || true; done
+                """;
+
+        assertThat(runWithSharedMemory("size=64m,nr_inodes=100", fillAllBlocksAndInodes))
+                .contains("served");
     }
 
     @Test

@@ -275,7 +275,18 @@ public final class StoreDirectory implements AutoCloseable {
 
     /** Creates an empty file to find out, because a process in a container may have no user name to look up. */
     private static UserPrincipal ownerOfNewFiles(Path parent) throws IOException {
-        Path file = Files.createTempFile(parent, "concord-owner-", null);
+        Path file;
+        try {
+            file = Files.createTempFile(parent, "concord-owner-", null);
+        } catch (IOException e) {
+            // The leftovers may have filled the file system.
+            Path process = Path.of("/proc/self");
+            return Files.exists(process)
+                    ? Files.getOwner(process)
+                    : parent.getFileSystem()
+                            .getUserPrincipalLookupService()
+                            .lookupPrincipalByName(System.getProperty("user.name", ""));
+        }
         try {
             return Files.getOwner(file);
         } finally {
@@ -398,7 +409,8 @@ public final class StoreDirectory implements AutoCloseable {
             if (System.getProperty(held(directory)) != null) {
                 return thisProcess();
             }
-            return Files.readString(directory.resolve(LOCK_FILE));
+            String recorded = Files.readString(directory.resolve(LOCK_FILE));
+            return recorded.isEmpty() ? "a process" : recorded;
         } catch (IOException e) {
             return "a process";
         }
