@@ -2,7 +2,6 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.ratis.storage.Directories;
@@ -19,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -60,8 +60,8 @@ class LeftoverDirectoriesIT {
     }
 
     @Test
+    @Tag("system") // only root can change a directory's owner
     void aDirectoryOfAnotherUserStays() throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a directory away");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.setOwner(
                 directory,
