@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>concord-examples</artifactId>
@@ -27,7 +27,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-jcache-annotations</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
     </dependency>
     <dependency>
       <groupId>io.concordcache</groupId>

@@ -1,5 +1,5 @@
 # The Concord server and command line. Build from the repository root:
-#   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.7.0 .
+#   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.8.0 .
 FROM maven:3.9-eclipse-temurin-21 AS build
 WORKDIR /src
 COPY . .

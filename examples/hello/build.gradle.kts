@@ -9,7 +9,7 @@ repositories {
 }
 
 dependencies {
-    implementation("io.concordcache:concord-jcache-provider:0.7.0")
+    implementation("io.concordcache:concord-jcache-provider:0.8.0")
 }
 
 application {

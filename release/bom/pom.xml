@@ -7,7 +7,7 @@
   <!-- no parent: importing this BOM would otherwise pin all of the project's dependencies -->
   <groupId>io.concordcache</groupId>
   <artifactId>concord-bom</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
 
   <name>Concord BOM</name>

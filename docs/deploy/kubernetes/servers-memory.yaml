@@ -33,7 +33,7 @@ spec:
               app: concord
       containers:
         - name: concord
-          image: registry.example/concord:0.7.0
+          image: registry.example/concord:0.8.0
           env:
             - name: CONCORD_MEMBER
               valueFrom:

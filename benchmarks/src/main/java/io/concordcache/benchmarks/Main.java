@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         },
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        version = "Concord benchmarks 0.7.0",
+        version = "Concord benchmarks 0.8.0",
         footerHeading = "%nExamples:%n",
         footer = {
             "  benchmarks/run --quick",

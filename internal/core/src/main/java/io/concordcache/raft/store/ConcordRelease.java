@@ -6,7 +6,7 @@ import java.util.Map;
 /** The release of Concord that this process and the members of a cluster run. Internal to Concord. */
 public final class ConcordRelease {
     /** The version in the POMs. It is a constant because repackaged jars lose their manifests. */
-    public static final String VERSION = "0.7.0";
+    public static final String VERSION = "0.8.0";
 
     /** Implemented by the {@link ClusterAdmin} of a member, a single node and a client. */
     public interface Source {
