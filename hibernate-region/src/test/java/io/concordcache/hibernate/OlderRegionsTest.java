@@ -34,9 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Region entries of 0.4.0 to 0.6.0 keep their keys, so that releases invalidate each other's entries. Their values may be misses, but
+ * Region entries of 0.4.0 to 0.7.0 keep their keys, so that releases invalidate each other's entries. Their values may be misses, but
  * are never misread. Commits 740286a3 and ca1264cb wrote the golden files with Hibernate 7.4, by calling {@link #open} and {@link #read}.
- * Commit 8cfa072e (0.6.0) wrote the same bytes as 0.5.0. Neither the files nor the mapping may be edited.
+ * Commits 8cfa072e (0.6.0) and eaa78c9f (0.7.0) wrote the same bytes as 0.5.0. Neither the files nor the mapping may be edited.
  */
 @Tag("each-version")
 class OlderRegionsTest {

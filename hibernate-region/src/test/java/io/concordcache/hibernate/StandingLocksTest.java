@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -14,6 +16,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
@@ -21,10 +24,12 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -32,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -39,6 +45,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -336,6 +343,35 @@ class StandingLocksTest {
         SessionFactory reader = open(shards.connect(), Map.of());
         awaitStandingLock(writer);
         awaitHitBetweenWrites(writer, reader);
+    }
+
+    /** Releases that disagreed about a marker would not end each other's standing locks. */
+    @Test
+    void theMarkersHaveTheBytesOfRelease070() throws IOException {
+        List<String> golden;
+        try (InputStream in = getClass().getResourceAsStream("/golden/space-markers-0.7.0.txt")) {
+            golden = new String(in.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .toList();
+        }
+        CacheStore store = storeOf(Writer.CLIENT);
+        SessionFactory writer = writer(store);
+        long region = timestamps(writer).cacheId();
+
+        awaitStandingLock(writer);
+        assertThat(isStored(store, region, golden.get(0))).as("announced").isTrue();
+
+        SessionFactory reader = reader();
+        eventually(() -> isHit(reader) && isStored(store, region, golden.get(1)));
+    }
+
+    private static boolean isStored(CacheStore store, long region, String keyAndValue) {
+        List<Bytes> parts = Stream.of(keyAndValue.split(" "))
+                .map(hex -> Bytes.wrap(HexFormat.of().parseHex(hex)))
+                .toList();
+        Entry entry = store.get(region, parts.get(0), ReadLevel.LINEARIZABLE);
+        return entry != null && entry.value().equals(parts.get(1));
     }
 
     @Test

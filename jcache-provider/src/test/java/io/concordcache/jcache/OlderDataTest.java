@@ -27,7 +27,6 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +56,8 @@ import org.springframework.data.domain.Sort;
  * region {@code rows}. Never regenerate it.
  *
  * <p>{@code older/8cfa072e.zip} was written by release 0.6.0 at the same level, and adds the cache {@code backdated}. Never regenerate it.
+ *
+ * <p>{@code older/eaa78c9f.zip} has the same contents, written by release 0.7.0. Never regenerate it.
  */
 @Tag("slow")
 class OlderDataTest {
@@ -65,6 +66,7 @@ class OlderDataTest {
     private static final String RELEASE_0_4_0 = "740286a3";
     private static final String RELEASE_0_5_0 = "ca1264cb";
     private static final String RELEASE_0_6_0 = "8cfa072e";
+    private static final String RELEASE_0_7_0 = "eaa78c9f";
 
     /** Not serializable, so Java serialization would lose its field. */
     static class Identified {
@@ -81,7 +83,8 @@ class OlderDataTest {
     private Path temporary;
 
     static List<String> commits() {
-        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0);
+        return List.of(
+                "9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0);
     }
 
     private void unpack(String commit) throws IOException {
@@ -189,7 +192,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0})
     void aDirectoryKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = start();
@@ -198,7 +201,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0})
     void aBackupKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
@@ -208,7 +211,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4", "8cfa072e, 4"})
+    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4", "8cfa072e, 4", "eaa78c9f, 4"})
     void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
         unpack(commit);
         assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
@@ -219,7 +222,7 @@ class OlderDataTest {
      * the log ends that update, and extends that TTL to 100 years.
      */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0})
     void aDirectoryKeepsSoftLocksAndExtendedDeadlines(String commit) throws IOException {
         unpack(commit);
         ConcordCache<String, Integer> cache =
@@ -235,7 +238,7 @@ class OlderDataTest {
 
     /** The prefixes are locked, and the rows have the version floor 7, for 100 years. */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_5_0, RELEASE_0_6_0})
+    @ValueSource(strings = {RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0})
     void aDirectoryKeepsPrefixLocksVersionFloorsAndInheritedFields(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = start();
@@ -257,9 +260,10 @@ class OlderDataTest {
     }
 
     /** Their writes carry {@link Command.Write#LOAD} in place of a lock's token. */
-    @Test
-    void aDirectoryKeepsBackdatedLoads() throws IOException {
-        unpack(RELEASE_0_6_0);
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_6_0, RELEASE_0_7_0})
+    void aDirectoryKeepsBackdatedLoads(String commit) throws IOException {
+        unpack(commit);
         Cache<String, Integer> cache = start().getCache("backdated");
         assertThat(List.of("snapshot", "log")).map(cache::get).containsExactly(7, 7);
     }
@@ -275,7 +279,7 @@ class OlderDataTest {
 
     /** The cache was created with {@code caches.named.max-entries=5000}. */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0})
+    @ValueSource(strings = {RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0})
     void aBoundThatWasSetByNameOutlastsADefault(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?caches.default.max-entries=500&durability=disk&directory="

@@ -76,7 +76,7 @@ class SqlChangesTest extends ChangeFixture {
         names().caches("[]");
     }
 
-    /** The script of 0.6.0 (commit 8cfa072e) is identical to that of 0.5.0. */
+    /** The scripts of 0.6.0 (commit 8cfa072e) and 0.7.0 (commit eaa78c9f) are identical to that of 0.5.0. */
     @ParameterizedTest
     @ValueSource(strings = {"0.4.0", "0.5.0"})
     void theTriggersAndTablesOfOlderReleasesNeedNoMigration(String release) throws IOException {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The outbox and lease tables that 0.6.0 created need no migration, and its rows invalidate what they did then. Commit 8cfa072e wrote
  * the golden file with Hibernate 7.4 on H2: an instance with the lease was cut off from the store, and made {@link #CHANGES} through a session.
- * Neither the file nor the mapping may be edited.
+ * Release 0.7.0 has the same tables and rows. Neither the file nor the mapping may be edited.
  */
 @Tag("slow")
 class OlderOutboxTest extends LeaseFixture {

@@ -27,12 +27,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Reads the directories and backups of sharded clusters of 0.3.0 to 0.6.0.
+ * Reads the directories and backups of sharded clusters of 0.3.0 to 0.7.0.
  *
  * <p>Commit e16e0ba6 wrote {@code older/shards-e16e0ba6.zip}: a {@link ShardedCluster} stored 10 entries in a
  * partitioned cache, added the shard b, and stored 10 more. The home shard took its snapshot before the slots moved,
  * and b afterwards. The directories were copied while the cluster was idle but running. Commit 740286a3 wrote its archive
- * the same way at feature level 3, and commits ca1264cb and 8cfa072e theirs at level 4. Never regenerate them.
+ * the same way at feature level 3, and commits ca1264cb, 8cfa072e and eaa78c9f theirs at level 4. Never regenerate them.
  *
  * <p>The same holds for {@code older/shard-move-e16e0ba6.zip}, a cache of 40 entries during its first move to b. In
  * {@code staged} the slots are frozen and copied, and there are only logs. In {@code released} the home shard has
@@ -44,7 +44,9 @@ class OlderShardsTest {
     private static final String RELEASE_0_4_0 = "740286a3";
     private static final String RELEASE_0_5_0 = "ca1264cb";
     private static final String RELEASE_0_6_0 = "8cfa072e";
-    static final List<String> COMMITS = List.of(RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0);
+    private static final String RELEASE_0_7_0 = "eaa78c9f";
+    static final List<String> COMMITS =
+            List.of(RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0);
     private static final int ENTRIES = 20;
 
     @TempDir
@@ -91,7 +93,7 @@ class OlderShardsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({RELEASE_0_4_0 + ", 3", RELEASE_0_5_0 + ", 4", RELEASE_0_6_0 + ", 4"})
+    @CsvSource({RELEASE_0_4_0 + ", 3", RELEASE_0_5_0 + ", 4", RELEASE_0_6_0 + ", 4", RELEASE_0_7_0 + ", 4"})
     void theShardsStayEnrolledForRecovery(String commit, int level) throws IOException {
         unpack(commit);
         CacheState home = recover("home1");

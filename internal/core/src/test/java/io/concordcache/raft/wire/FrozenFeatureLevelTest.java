@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A released feature level never changes, because a member of that release stops at a log entry or snapshot record that
- * it cannot read. The numbers here describe 0.5.0 and 0.6.0; change them only when a higher level is released.
+ * it cannot read. The numbers here describe 0.5.0 to 0.7.0; change them only when a higher level is released.
  */
 class FrozenFeatureLevelTest {
     private static final int FROZEN_LEVEL = 4;
