@@ -30,6 +30,8 @@ public final class Deployment implements AutoCloseable {
         /** Node 1 runs the previous release. */
         MIXED_RELEASES("", FeatureLevel.LATEST),
         /** Node 1 runs the release before that. */
+        BESIDE_0_6_0("0.6.0", FeatureLevel.LATEST),
+        /** Node 1 runs the first release with write checks and version floors. */
         BESIDE_0_5_0("0.5.0", FeatureLevel.LATEST),
         /** Node 1 runs the last release without write checks and version floors. */
         BESIDE_0_4_0("0.4.0", FeatureLevel.LATEST),

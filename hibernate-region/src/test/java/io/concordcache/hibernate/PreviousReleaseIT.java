@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node of an earlier release runs beside a node of this release. */
 @Tag("system")
@@ -75,10 +76,11 @@ class PreviousReleaseIT {
         runBeside(classPathOf(""), 0);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5.0", "0.6.0"})
     @Tag("long")
-    void besideRelease050EachAlsoHitsTheOthersValues() throws Exception {
-        runBeside(classPathOf("0.5.0"), 0);
+    void besideReleasesWithTheSameFormatsEachAlsoHitsTheOthersValues(String version) throws Exception {
+        runBeside(classPathOf(version), 0);
     }
 
     static List<String> releasesWithOtherValueFormats() {

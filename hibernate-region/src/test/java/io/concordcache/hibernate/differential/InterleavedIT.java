@@ -48,7 +48,7 @@ class InterleavedIT {
                 new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
                 new Setup(Layout.MIXED_RELEASES, Mode.PLAIN, 15),
                 new Setup(Layout.MIXED_RELEASES, Mode.QUERY_CACHE, 5),
-                new Setup(Layout.BESIDE_0_5_0, Mode.PLAIN, 15),
+                new Setup(Layout.BESIDE_0_6_0, Mode.PLAIN, 15),
                 new Setup(Layout.BESIDE_0_4_0_AT_LEVEL_3, Mode.QUERY_CACHE, 5));
     }
 

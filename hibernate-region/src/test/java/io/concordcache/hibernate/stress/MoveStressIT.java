@@ -57,7 +57,7 @@ class MoveStressIT {
 
     static Stream<Layout> otherLayouts() {
         return Stream.concat(
-                Stream.of(Layout.SINGLE_NODE, Layout.SHARDS, Layout.BESIDE_0_5_0),
+                Stream.of(Layout.SINGLE_NODE, Layout.SHARDS, Layout.BESIDE_0_6_0, Layout.BESIDE_0_5_0),
                 Rotation.share(List.of(Layout.BESIDE_0_4_0, Layout.BESIDE_0_4_0_AT_LEVEL_3), 0, 2).stream());
     }
 

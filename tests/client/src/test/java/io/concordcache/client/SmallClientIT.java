@@ -264,7 +264,7 @@ class SmallClientIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_WITH_LINK_STREAMS, "0.5.0"})
+    @ValueSource(strings = {FIRST_WITH_LINK_STREAMS, "0.5.0", "0.6.0"})
     @Tag("system")
     @Tag("long")
     void streamsWorkInBothDirectionsWithOlderReleases(String version) throws Throwable {
