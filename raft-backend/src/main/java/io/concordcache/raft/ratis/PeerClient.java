@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
@@ -17,9 +16,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +37,6 @@ public final class PeerClient implements AutoCloseable {
     /** The entries in flight to the leader: at most one per {@link GroupCommit} of this member and its clients. */
     private final Map<Long, CompletableFuture<AppendResult>> open = new ConcurrentHashMap<>();
 
-    private final ExecutorService relayReplies = Executors.newCachedThreadPool(StoreThreads.daemon("concord-relay"));
     private final AtomicLong sent = new AtomicLong();
 
     public PeerClient(
@@ -84,11 +79,6 @@ public final class PeerClient implements AutoCloseable {
         }
     }
 
-    /** Returns the executor for replies to relayed entries, which may block on their clients. */
-    public Executor relayReplies() {
-        return relayReplies;
-    }
-
     /** @param released runs when the connection no longer holds the request, unless this method throws */
     private CompletableFuture<AppendResult> send(
             @Nullable Member leader, Member self, Request.Append request, Runnable released) {
@@ -125,7 +115,6 @@ public final class PeerClient implements AutoCloseable {
 
     @Override
     public void close() {
-        relayReplies.shutdown();
         channels.close();
     }
 }

@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -140,6 +142,7 @@ public final class Link implements Closeable {
     private final OutputStream out;
     private final Queue<Frame> waiting = new ArrayDeque<>();
     private final ReentrantLock writing = new ReentrantLock();
+    private final AtomicBoolean isDrainDue = new AtomicBoolean();
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final Future<?> watch;
 
@@ -444,19 +447,42 @@ public final class Link implements Closeable {
      * closes first.
      */
     public boolean send(Kind kind, long id, ByteBuffer body, Runnable written) throws IOException {
+        boolean isQueued = enqueue(kind, id, body, written);
+        drain();
+        return isQueued;
+    }
+
+    /**
+     * As {@link #send(Kind, long, ByteBuffer, Runnable)}, but never waits for the peer. It is for threads that also serve other peers.
+     *
+     * @param writers has a thread for each task, and writes the frame
+     */
+    public boolean post(Kind kind, long id, ByteBuffer body, Runnable written, Executor writers) throws IOException {
+        boolean isQueued = enqueue(kind, id, body, written);
+        if (isQueued && isDrainDue.compareAndSet(false, true)) {
+            writers.execute(this::drainPosted);
+        }
+        return isQueued;
+    }
+
+    private void drainPosted() {
+        isDrainDue.set(false);
+        try {
+            drain();
+        } catch (IOException e) {
+            LOG.debug("the connection with {} ended", socket.getRemoteSocketAddress(), e);
+        }
+    }
+
+    private boolean enqueue(Kind kind, long id, ByteBuffer body, Runnable written) throws IOException {
         Compression now = agreement.current();
         ByteBuffer packed = compression.compress(now, body);
         Frame frame = packed == null
                 ? new Frame(kind, Compression.OFF, id, body, written)
                 : new Frame(kind, now, id, packed, written);
         synchronized (waiting) {
-            if (closed) {
-                return false;
-            }
-            waiting.add(frame);
+            return !closed && waiting.add(frame);
         }
-        drain();
-        return true;
     }
 
     /** Discards the frame with this id, unless its transmission has begun. */

@@ -78,14 +78,10 @@ public final class AppendHandler {
             actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(e)));
             return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
-        // Not on the thread that reads the leader's responses, which a slow client would block.
-        return relayed.handleAsync(
-                (logged, failure) -> {
-                    boolean isRetried =
-                            failure != null && Causes.of(failure) instanceof GroupCommit.NotAppendedException;
-                    return response(request.append(), caller, isRetried ? List.of() : actions, logged, failure);
-                },
-                forwarding.relayReplies());
+        return relayed.handle((logged, failure) -> {
+            boolean isRetried = failure != null && Causes.of(failure) instanceof GroupCommit.NotAppendedException;
+            return response(request.append(), caller, isRetried ? List.of() : actions, logged, failure);
+        });
     }
 
     /** Must not block. */

@@ -34,7 +34,7 @@ public final class Caller {
 
     /** Pushes unsolicited messages to a caller. */
     public interface PushChannel {
-        /** Sends a message; may block until the caller reads. Does nothing if the caller has disconnected. */
+        /** Sends a message without waiting for the caller. Does nothing if the caller has disconnected. */
         void push(Response message);
     }
 
@@ -51,10 +51,7 @@ public final class Caller {
         return who;
     }
 
-    /**
-     * Pushes an unsolicited message; may block until the caller reads. Use it only for a caller that has opted in to
-     * such messages.
-     */
+    /** Pushes an unsolicited message to a caller that has opted in to such messages. Does not block. */
     public void push(Response message) {
         PushChannel to = telling;
         if (to != null) {

@@ -309,10 +309,11 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
 
         private void push(Response notification) {
             try {
-                if (!link.send(Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(notification))) {
+                if (!link.post(
+                        Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(notification), () -> {}, executor)) {
                     LOG.debug("the caller has disconnected");
                 }
-            } catch (IOException e) {
+            } catch (IOException | RejectedExecutionException e) {
                 LOG.debug("the caller has disconnected", e);
             }
         }
@@ -437,16 +438,23 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             respond(kind, id, reply, () -> {});
         }
 
+        /**
+         * A response that is ready is sent by this thread, which serves only this connection. A later one is completed by a thread that
+         * replicates or applies the log, and must not wait for a client.
+         */
         private void respond(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
+            boolean mayBlock = reply.isDone() || kind != Link.Kind.ANSWER;
             var unused = reply.whenComplete((body, failure) -> {
                 if (isClosing(failure)) {
                     link.close(); // looks like a stopped process to the peer; a shutdown is not an error to report
                     return;
                 }
+                Link.Kind sentKind = failure == null ? kind : Link.Kind.FAILURE;
+                ByteBuffer sentBody = failure == null ? body : text(failure);
                 try {
-                    boolean sent = failure == null
-                            ? link.send(kind, id, body, written)
-                            : link.send(Link.Kind.FAILURE, id, text(failure), written);
+                    boolean sent = mayBlock
+                            ? link.send(sentKind, id, sentBody, written)
+                            : link.post(sentKind, id, sentBody, written, executor);
                     if (!sent) {
                         LOG.debug("the caller has disconnected");
                     }
