@@ -59,6 +59,11 @@ public final class LeaseRenewalPolicy {
         askedAt = now;
     }
 
+    /** Records that no lease can be requested now. */
+    public synchronized void postpone(long now) {
+        backoffUntil = now + period;
+    }
+
     /**
      * Records the result of a request. A member that gets its lease late would only delay writes, so it backs off
      * exponentially.

@@ -4,16 +4,17 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.near.RecentReads;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's side of the read lease protocol. All times are nanoseconds of the member's monotonic clock; only
- * differences are meaningful. See {@code docs/adr/0009-read-leases.md} for the correctness argument.
+ * One member's side of the read lease protocol. See {@code docs/adr/0009-read-leases.md} for the correctness argument.
+ * All times are nanoseconds, and only differences are meaningful. A {@code leaseTime} ends this member's own lease, and
+ * comes from the {@code LeaseClock}. A {@code now} ends the wait for a lease, and comes from the monotonic clock.
  *
  * <p>A log entry is <i>stable</i> when it is committed and every member that may hold a lease has it in its log. The
  * leader computes the stable index, acknowledges no write beyond it, and sends followers no commit index beyond it, so
@@ -40,7 +41,12 @@ public final class ReadLeases {
     private final PendingWriteIndex unstable = new PendingWriteIndex();
 
     private final Map<Long, Long> asked = new HashMap<>();
-    private final Map<String, Long> holders = new HashMap<>();
+    private final LeaseHolders holders = new LeaseHolders();
+    private long lastNonce;
+
+    /** The latest time at which a lease that was requested here ends; null if none was requested. */
+    private @Nullable Long requestedUntil;
+
     private @Nullable Grant next;
     private volatile @Nullable Grant held;
     private volatile long applied = PendingWriteIndex.NONE;
@@ -53,19 +59,34 @@ public final class ReadLeases {
     private final RecentReads recentReads = new RecentReads();
     private long followed;
 
-    public ReadLeases(String self) {
+    /** @param run a random number, so that the messages of this member's earlier runs are not mistaken for its own */
+    public ReadLeases(String self, int run) {
         this.self = self;
+        this.lastNonce = LeaseHolders.firstNonce(run);
     }
 
     // The holder
 
-    /** Records a lease request. Call it before sending the command, with a nonce that was never used before. */
-    public synchronized void asked(long nonce, long now) {
+    /** Returns the command that requests a lease of this duration from this time. */
+    public synchronized Command.RenewLease request(long millis, long leaseTime) {
         watching = true;
         if (asked.size() >= MAX_ASKED) {
             asked.clear(); // none of them was ever applied
         }
-        asked.put(nonce, now);
+        asked.put(++lastNonce, leaseTime);
+        requestedUntil = leaseTime + longest(millis);
+        return new Command.RenewLease(self, lastNonce, millis);
+    }
+
+    /**
+     * As {@link #revoke}, and returns the command that ends the wait for the leases requested so far. Returns null if they have expired.
+     * Send it only when no client relies on them.
+     */
+    public synchronized Command.@Nullable RenewLease release(long leaseTime) {
+        revoke();
+        return requestedUntil == null || leaseTime - requestedUntil > 0
+                ? null
+                : Command.RenewLease.release(self, lastNonce);
     }
 
     /** Gives up the lease and all pending requests. No read that starts afterwards relies on them. */
@@ -94,18 +115,18 @@ public final class ReadLeases {
     }
 
     /** Returns whether this member holds a lease. */
-    public boolean isHeld(long now) {
+    public boolean isHeld(long leaseTime) {
         Grant grant = held;
-        return grant != null && now - grant.end < 0;
+        return grant != null && leaseTime - grant.end < 0;
     }
 
     /**
      * Returns the remaining nanoseconds of this member's lease, 0 if it has none. This is recorded as a read, since
      * clients depend on the lease.
      */
-    public long remainingNanos(long now) {
+    public long remainingNanos(long leaseTime) {
         Grant grant = held;
-        return isHeldForRead(now) && grant != null ? Math.max(0, grant.end - now) : 0;
+        return isHeldForRead(leaseTime) && grant != null ? Math.max(0, grant.end - leaseTime) : 0;
     }
 
     // The log
@@ -161,7 +182,12 @@ public final class ReadLeases {
     public synchronized void applied(long index, List<Command> commands, long now) {
         for (Command command : commands) {
             if (command instanceof Command.RenewLease lease) {
-                granted(lease, index, now);
+                String released = lease.releasedHolder();
+                if (released != null) {
+                    holders.release(released, lease.nonce());
+                } else if (lease.millis() > 0) {
+                    granted(lease, index, now);
+                }
             }
         }
         applied = index;
@@ -170,11 +196,7 @@ public final class ReadLeases {
     }
 
     private void granted(Command.RenewLease lease, long index, long now) {
-        if (lease.millis() == 0) {
-            holders.remove(lease.holder());
-            return;
-        }
-        holders.put(lease.holder(), now + longest(lease.millis()));
+        holders.grant(lease.holder(), lease.nonce(), now + longest(lease.millis()), now);
         if (lease.holder().equals(self)) {
             Long since = asked.remove(lease.nonce());
             if (since != null) {
@@ -201,26 +223,26 @@ public final class ReadLeases {
     public synchronized void restored(long index, Map<String, Long> leases, long now) {
         revoke();
         unstable.markEverything(index);
-        leases.forEach((holder, millis) -> holders.put(holder, now + longest(millis)));
+        leases.forEach((holder, millis) -> holders.restore(holder, now + longest(millis), now));
         applied = index;
         settle();
     }
 
     /**
-     * Returns the members that may hold a lease granted by the entries applied here. All other leases have expired on
-     * every clock, so a snapshot can omit them.
+     * Returns the remaining milliseconds of the leases that the entries applied here have granted, by holder. All other
+     * leases have expired on every clock, so a snapshot can omit them.
      */
-    public synchronized Set<String> holders(long now) {
-        holders.values().removeIf(end -> now - end > 0);
-        return Set.copyOf(holders.keySet());
+    public synchronized Map<String, Long> holders(long now) {
+        Map<String, Long> remaining = holders.remaining(now);
+        remaining.replaceAll((holder, nanos) -> nanos / NANOS_PER_MILLI + 1);
+        return remaining;
     }
 
     // The leader
 
     /** Returns whether the given member may hold a lease, so that writes must wait for it. */
     public synchronized boolean mayHold(String holder, long now) {
-        Long end = holders.get(holder);
-        return end != null && now - end <= 0;
+        return holders.mayHold(holder, now);
     }
 
     /**
@@ -231,12 +253,7 @@ public final class ReadLeases {
      * @return the stable index
      */
     public synchronized long stabilize(long upTo, long now, ToLongFunction<String> matching) {
-        long reached = upTo;
-        for (Map.Entry<String, Long> holder : holders.entrySet()) {
-            if (!holder.getKey().equals(self) && now - holder.getValue() <= 0) {
-                reached = Math.min(reached, matching.applyAsLong(holder.getKey()));
-            }
-        }
+        long reached = Math.min(upTo, holders.lowest(self, now, matching));
         if (reached > stable) {
             stable = reached;
             settle();
@@ -246,14 +263,9 @@ public final class ReadLeases {
 
     /** Returns the nanoseconds until the next lease of another member expires; 0 if there is none. */
     public synchronized long nanosUntilNextExpiry(long now) {
-        long first = 0;
-        for (Map.Entry<String, Long> holder : holders.entrySet()) {
-            long left = holder.getValue() - now;
-            if (!holder.getKey().equals(self) && left >= 0 && (first == 0 || left + 1 < first)) {
-                first = left + 1;
-            }
-        }
-        return first;
+        Map<String, Long> remaining = holders.remaining(now);
+        remaining.remove(self);
+        return remaining.isEmpty() ? 0 : Collections.min(remaining.values()) + 1;
     }
 
     private void settle() {
@@ -279,20 +291,20 @@ public final class ReadLeases {
      * Returns whether the local replica reflects all earlier writes of this key, so that it may serve a read. Call it
      * before reading the replica.
      */
-    public boolean mayRead(long cacheId, Bytes key, long now) {
-        return isHeldForRead(now) && (pending.highest() <= applied || pending.of(cacheId, key) <= applied);
+    public boolean mayRead(long cacheId, Bytes key, long leaseTime) {
+        return isHeldForRead(leaseTime) && (pending.highest() <= applied || pending.of(cacheId, key) <= applied);
     }
 
     /** Like {@link #mayRead} for several keys. */
-    public boolean mayReadAll(long cacheId, List<Bytes> keys, long now) {
-        return isHeldForRead(now) && keys.stream().allMatch(key -> mayRead(cacheId, key, now));
+    public boolean mayReadAll(long cacheId, List<Bytes> keys, long leaseTime) {
+        return isHeldForRead(leaseTime) && keys.stream().allMatch(key -> mayRead(cacheId, key, leaseTime));
     }
 
-    private boolean isHeldForRead(long now) {
+    private boolean isHeldForRead(long leaseTime) {
         if (!reads) {
             reads = true;
         }
-        return isHeld(now);
+        return isHeld(leaseTime);
     }
 
     /**

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *     snapshot installation. As the leader, treat nothing beyond it as stable: pass the lower index to
  *     {@link ReadLeases#stabilize}.
  * <li>Before a snapshot replaces the log, call {@link #replacing}.
- * <li>To release the member's own lease, or if its clock may have been suspended, revoke that lease locally and then
+ * <li>To release the member's own lease, revoke that lease locally and then
  *     call {@link #revokeAll}. Release it only once {@link #allLeasesEnded} is true.
  * </ul>
  *

@@ -23,12 +23,14 @@ import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.admin.TransferReadiness;
 import io.concordcache.raft.member.admin.VoterReconciler;
 import io.concordcache.raft.member.history.ChangeHistory;
+import io.concordcache.raft.member.history.EventPublisher;
 import io.concordcache.raft.member.history.PeerHistories;
 import io.concordcache.raft.member.history.WatchFile;
 import io.concordcache.raft.member.history.Watches;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.member.identity.KnownMembers;
+import io.concordcache.raft.member.identity.PeerReleaseGuard;
 import io.concordcache.raft.member.memory.DataLimit;
 import io.concordcache.raft.member.memory.EvictionDemand;
 import io.concordcache.raft.member.memory.Evictor;
@@ -69,6 +71,8 @@ import io.concordcache.raft.ratis.PeerClient;
 import io.concordcache.raft.ratis.RatisLauncher;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.lease.LeaseHooks;
+import io.concordcache.raft.ratis.lease.LeaseMarker;
 import io.concordcache.raft.ratis.lease.ReadLeaseManager;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
@@ -80,6 +84,7 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
@@ -153,6 +158,7 @@ final class MemberComponents {
     final ReadConsistency consistency;
     final ReplicaReader reads;
     final ReadLeaseManager leases;
+    private final LeaseHooks leaseHooks;
     private final ClientLeaseManager clients;
     private final PeerDataLimits budgets;
     private final EvictionDemand pressure;
@@ -163,6 +169,7 @@ final class MemberComponents {
     final StateExport copy;
     final ChangeStreams changeStreams;
     final ChangeHistory history;
+    private final EventPublisher events;
     private final PeerHistories peerHistories;
     final Watches watches;
     final ResumableStreams resumableStreams;
@@ -175,6 +182,7 @@ final class MemberComponents {
     final @Nullable VoterReconciler voterReconciler;
     final @Nullable GracefulShutdown gracefulShutdown;
     private final @Nullable IdentityFile identity;
+    private final @Nullable PeerReleaseGuard peerReleases;
     private final @Nullable MemberService service;
 
     /**
@@ -210,10 +218,9 @@ final class MemberComponents {
         buffers = new BufferPool(registrations.memory());
         clients = new ClientLeaseManager(
                 cluster == null ? Duration.ZERO : settings.readLease(),
-                this::leaseRemainingNanos,
+                new ClientLeaseGrantor(),
                 scheduler,
-                settings.logDurability() == Durability.MEMORY ? null : directory.path(),
-                this::onClientsConfirmed,
+                settings.logDurability() == Durability.MEMORY ? LeaseMarker.NONE : LeaseMarker.in(directory.path()),
                 buffers);
         replica = new Replica(
                 settings,
@@ -260,14 +267,13 @@ final class MemberComponents {
         statusReporter =
                 new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
         leases = new ReadLeaseManager(
-                cluster == null ? "" : cluster.self().id(),
+                new MemberLeaseHolder(replica, backgroundCommit, this::peersAllowLease),
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 settings.readLeaseKeepAlive(),
-                replica::stateMachine,
-                replica::memberOrNull,
                 scheduler,
-                backgroundCommit,
                 clients);
+        leaseHooks =
+                new LeaseHooks(settings.readLease(), replica::stateMachine, replica::memberOrNull, scheduler, clients);
         consistency =
                 new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
         reads = new ReplicaReader(consistency, replica, evictor, cluster == null, this::shardGroup);
@@ -278,13 +284,16 @@ final class MemberComponents {
                 new WatchFile(cluster == null || settings.durability() == Durability.MEMORY ? null : directory.path());
         watches = new Watches(history, peerHistories, registrations.listeners(), watchFile, scheduler);
         resumableStreams = new ResumableStreams(history, watches, peerHistories, consistency, scheduler);
+        events = new EventPublisher(history, registrations.listeners(), resumableStreams::flush);
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);
 
         registrations.memory().trackData(this::dataSize);
         if (cluster == null) {
             memberCheck = MemberAuthenticator.none();
+            events.advanceStable(Long.MAX_VALUE); // a single node has no lease holders
             identity = null;
+            peerReleases = null;
             admin = null;
             monitor = null;
             voterReconciler = null;
@@ -298,6 +307,7 @@ final class MemberComponents {
                 ? MemberAuthenticator.none()
                 : MemberAuthenticator.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
         identity = IdentityFile.of(directory.path(), cluster.self());
+        peerReleases = new PeerReleaseGuard(identity, forwarding.channels());
         voterReconciler = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
         LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
@@ -325,7 +335,7 @@ final class MemberComponents {
                 cluster.self(),
                 replica,
                 monitor,
-                leases.notifier(),
+                leaseHooks.notifier(),
                 snapshots,
                 () -> Files.isDirectory(groupDirectory()));
         service = new MemberService(
@@ -334,7 +344,7 @@ final class MemberComponents {
                 replica,
                 authorizer,
                 new AppendHandler(
-                        settings, replica, writer, leases.notifier(), authorizer, forwarding, monitor::hasServed),
+                        settings, replica, writer, leaseHooks.notifier(), authorizer, forwarding, monitor::hasServed),
                 new StreamHandler(authorizer, changeStreams, resumableStreams, consistency, reads, copy),
                 List.of(
                         peerHandler,
@@ -367,16 +377,15 @@ final class MemberComponents {
                 : null;
     }
 
-    /** Returns the remaining nanoseconds of this member's read lease, which bounds the leases of its clients. */
-    private long leaseRemainingNanos(long now) {
-        if (replica.isSoleMemberAndLeader()) {
-            return Long.MAX_VALUE;
+    private boolean peersAllowLease() {
+        return peerReleases != null && peerReleases.allowsLease(otherMembers());
+    }
+
+    /** Finds out whether the other members are upgraded. Call it while this member is in the configuration. */
+    void pollReleases() {
+        if (peerReleases != null) {
+            peerReleases.refresh(otherMembers());
         }
-        long left = replica.stateMachine().leases().remainingNanos(now);
-        if (left == 0) {
-            leases.requestIfDue();
-        }
-        return left;
     }
 
     /**
@@ -449,10 +458,6 @@ final class MemberComponents {
         }
     }
 
-    private void onClientsConfirmed() {
-        leases.stabilize();
-    }
-
     private GroupCommit groupCommit(CircuitBreaker breaker) {
         return new GroupCommit(
                 writer::append,
@@ -466,6 +471,31 @@ final class MemberComponents {
     /** Returns Ratis' storage directory for the Raft group. */
     private Path groupDirectory() {
         return RatisMember.groupDirectory(directory.path(), settings.clusterName());
+    }
+
+    /** This member as the grantor of its clients' leases. */
+    private final class ClientLeaseGrantor implements ClientLeaseManager.Grantor {
+        @Override
+        public long remainingNanos() {
+            if (replica.isSoleMemberAndLeader()) {
+                return Long.MAX_VALUE;
+            }
+            long left = replica.stateMachine().leases().remainingNanos(LeaseClock.nanos());
+            if (left == 0) {
+                leases.requestIfDue();
+            }
+            return left;
+        }
+
+        @Override
+        public void confirmed() {
+            leaseHooks.stabilize();
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
     }
 
     /** Starts this member's Raft server. */
@@ -482,7 +512,7 @@ final class MemberComponents {
                     directory.path(),
                     machine,
                     Objects.requireNonNull(service),
-                    leases,
+                    leaseHooks,
                     linkCompression,
                     tls,
                     memberCheck,
@@ -545,8 +575,7 @@ final class MemberComponents {
         }
 
         private void record(long index, long stamp, List<Change> changes) {
-            history.append(index, stamp, changes);
-            registrations.listeners().applied(new ChangeCursor(clusterId(), index, stamp, 0), changes);
+            events.applied(new ChangeCursor(clusterId(), index, stamp, 0), changes);
             resumableStreams.applied(index, replica.stateMachine().committedIndex());
         }
 
@@ -562,10 +591,9 @@ final class MemberComponents {
 
         @Override
         public void loaded(CacheState state, long index) {
-            history.skipTo(index, state.lastStamp());
-            registrations
-                    .listeners()
-                    .skipTo(new ChangeCursor(clusterId(), index, state.lastStamp(), 0), peerHistories::read);
+            ChangeCursor snapshot = new ChangeCursor(clusterId(), index, state.lastStamp(), 0);
+            events.skipTo(snapshot);
+            registrations.listeners().skipTo(snapshot, peerHistories::read);
             resumableStreams.applied(index, index);
         }
 
@@ -573,8 +601,13 @@ final class MemberComponents {
         public void advanced(long index) {
             changeStreams.applied(index, clock);
             if (cluster != null) {
-                leases.stabilize();
+                leaseHooks.stabilize();
             }
+        }
+
+        @Override
+        public void stable(long index) {
+            events.advanceStable(index);
         }
 
         @Override

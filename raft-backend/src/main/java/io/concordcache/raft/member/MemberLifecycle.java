@@ -139,6 +139,9 @@ final class MemberLifecycle implements ExitHook.Task {
                 components.settings.snapshots().interval().toMillis());
         repeat(components::pollBudgets, PeerDataLimits.POLL_MILLIS);
         if (components.cluster != null) {
+            if (!needsOperatorToAdd(components.cluster)) {
+                components.pollReleases();
+            }
             repeat(this::supervise, SUPERVISE_MILLIS);
             repeat(components.statusReporter::checkVoters, VOTER_CHECK_MILLIS);
             components.watches.start();
@@ -360,6 +363,7 @@ final class MemberLifecycle implements ExitHook.Task {
         Voters voters = started == null ? null : started.voters();
         if (voters != null) {
             components.reconnector.checkConnections(voters.others());
+            components.pollReleases();
         }
         components.directory.checkFiles();
         components.replicaSupervisor.supervise();

@@ -55,7 +55,7 @@ public final class LogWriter {
         this.traces = traces;
     }
 
-    /** Completes when the entry is applied to this replica. */
+    /** Completes when the entry is applied to this replica, and its listeners have received the changes. */
     public CompletableFuture<Applied> append(LogEntry entry) {
         RatisMember started = member.get();
         if (started == null) {
@@ -68,7 +68,10 @@ public final class LogWriter {
         return forwarding.append(started.leader(), cluster.self(), entry).thenCompose(logged -> {
             RatisStateMachine here = machine.get();
             here.commits().onLeaderCommit(logged.term(), logged.index());
-            return here.applied().await(logged.index()).thenApply(index -> logged.applied(commit));
+            return here.applied()
+                    .await(logged.index())
+                    .thenCompose(applied -> here.awaitStable(logged.index()))
+                    .thenApply(stable -> logged.applied(commit));
         });
     }
 

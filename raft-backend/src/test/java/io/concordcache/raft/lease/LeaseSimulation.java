@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic simulation of members with {@link ReadLeases} on a minimal Raft. One seed drives log divergence and
  * truncation, elections, stale leaders, delayed and lost messages, pauses between any two steps of a read, partitions,
- * restarts from a snapshot, snapshot installation, and clock drift of one percent either way.
+ * crashes and graceful restarts, messages that outlive their sender's run, snapshot installation, and clock drift of
+ * one percent either way.
  *
  * <p>Each write stores its log index in a register, so log order is write order. A history is therefore linearizable if
  * and only if no read returns an uncommitted value, or an older index than any read or write of that register that
- * completed before it started. Both are checked at the end of each read.
+ * completed before it started. Both are checked at the end of each read. A stale read needs a read at the right moment,
+ * so each acknowledgement of a write also checks that no node <i>would</i> now serve an older value.
  *
  * <p>The overridable methods are the steps of the protocol; each canary omits one.
  */
@@ -82,6 +84,7 @@ class LeaseSimulation {
     int barrierReads;
     int acknowledged;
     int elections;
+    int releases;
 
     LeaseSimulation(long seed) {
         this(seed, false);
@@ -148,7 +151,42 @@ class LeaseSimulation {
         return snapshot;
     }
 
+    /** Returns the commands that take effect when a member applies these. */
+    List<Command> effective(List<Command> commands) {
+        return commands;
+    }
+
+    /** For canaries: turns a release into one of all the leases of its member. */
+    List<Command> releasingAllRuns(List<Command> commands) {
+        for (Member member : members) {
+            if (commands.size() == 1
+                    && commands.get(0) instanceof Command.RenewLease lease
+                    && member.name().equals(lease.releasedHolder())) {
+                return member.releasesOfAllRuns();
+            }
+        }
+        return commands;
+    }
+
     // Hooks for subclasses
+
+    /** Runs the action once nothing relies on the lease of a member that is stopping. */
+    void afterDelegatedLeases(Member member, Runnable release) {
+        release.run();
+    }
+
+    /** Records a violation if a node would now serve a value from before this acknowledged write. */
+    void checkAcknowledged(int key, int index) {
+        for (Member member : members) {
+            if (member.registers[key] < index && mayRead(member, key, member.clock()) && isSettled(member, key)) {
+                wouldServe(member.name(), member.registers[key], index);
+            }
+        }
+    }
+
+    void wouldServe(String node, int found, int acknowledged) {
+        violation = node + " would return " + found + " though " + acknowledged + " is acknowledged, at " + now;
+    }
 
     long end() {
         return 2_500 * MILLI;
@@ -174,7 +212,7 @@ class LeaseSimulation {
     /** A snapshot has replaced a member's log. */
     void replaced(Member member, int last) {}
 
-    void restarted(Member member) {}
+    void restarted(Member member, boolean wasGraceful) {}
 
     boolean wantsLease(Member member) {
         return true;
@@ -218,8 +256,14 @@ class LeaseSimulation {
         long[] deadlines = never();
 
         private long millis;
-        private final Map<String, Long> holders = new TreeMap<>();
         private int incarnation;
+        /** A restart may change the setting. */
+        private long leaseMillis = LEASE_MILLIS;
+
+        /** The last lease request of each run, by its incarnation. */
+        final Map<Integer, Command.RenewLease> lastRequests = new TreeMap<>();
+
+        boolean isStopping;
         private long pausedUntil;
         long cutUntil;
         private boolean applying;
@@ -236,7 +280,7 @@ class LeaseSimulation {
 
         Member(int id) {
             this.id = id;
-            leases = new ReadLeases(name());
+            leases = new ReadLeases(name(), random.nextInt());
         }
 
         String name() {
@@ -436,6 +480,9 @@ class LeaseSimulation {
                     for (int key = 0; key < KEYS; key++) {
                         if (write[1] == key || write[1] == ALL) {
                             shown[key] = Math.max(shown[key], write[0]);
+                            if (recorder == null) { // otherwise the external checker must find the stale reads
+                                checkAcknowledged(key, write[0]);
+                            }
                         }
                     }
                 }
@@ -471,12 +518,7 @@ class LeaseSimulation {
                     deadlines[key] = Expiry.NEVER;
                 }
             }
-            for (Command command : entry.commands) {
-                if (command instanceof Command.RenewLease lease) {
-                    holders.put(lease.holder(), lease.millis());
-                }
-            }
-            leases.applied(index, entry.commands, clock());
+            leases.applied(index, effective(entry.commands), clock());
             applied = index;
             if (leads == entry.term && entry.commands.isEmpty()) {
                 ready(this);
@@ -495,9 +537,7 @@ class LeaseSimulation {
         }
 
         private Map<String, Long> holdersNow() {
-            Map<String, Long> now = new TreeMap<>(holders);
-            now.keySet().retainAll(leases.holders(clock()));
-            return now;
+            return leases.holders(clock());
         }
 
         private void load() {
@@ -505,22 +545,38 @@ class LeaseSimulation {
             registers = snapshotRegisters.clone();
             deadlines = snapshotDeadlines.clone();
             millis = snapshotMillis;
-            holders.clear();
-            holders.putAll(snapshotHolders);
             applied = snapshotIndex;
             commit = Math.max(commit, snapshotIndex);
         }
 
-        void restart() {
+        /** Releases the lease and restarts. The last messages may arrive when the next run has a lease. */
+        void stopGracefully() {
+            if (isStopping) {
+                return;
+            }
+            isStopping = true;
+            Command.RenewLease release = leases.release(clock());
+            afterDelegatedLeases(this, () -> {
+                if (release != null) {
+                    releases++;
+                    proposeLease(release, random.nextBoolean() ? 0 : random.nextInt((int) (200 * MILLI)));
+                }
+                at(now + random.nextInt((int) (20 * MILLI)), () -> restart(true));
+            });
+        }
+
+        void restart(boolean wasGraceful) {
             incarnation++;
+            isStopping = false;
+            leaseMillis = random.nextInt(4) == 0 ? LEASE_MILLIS / 5 : LEASE_MILLIS;
             leads = 0;
             applying = false;
             loading = false;
             commit = 0;
             waiting.clear();
-            leases = new ReadLeases(name());
+            leases = new ReadLeases(name(), random.nextInt());
             load();
-            restarted(this);
+            restarted(this, wasGraceful);
             renew();
         }
 
@@ -557,29 +613,32 @@ class LeaseSimulation {
         // Leases
 
         void forgetHolders() {
-            List<Command> ends = new ArrayList<>();
-            for (Member member : members) {
-                ends.add(new Command.RenewLease(member.name(), 0, 0));
-            }
-            leases.applied(applied, ends, clock());
+            members.forEach(member -> leases.applied(applied, member.releasesOfAllRuns(), clock()));
+        }
+
+        List<Command> releasesOfAllRuns() {
+            return lastRequests.values().stream()
+                    .<Command>map(last -> Command.RenewLease.release(name(), last.nonce()))
+                    .toList();
         }
 
         void renew() {
-            long nonce = random.nextLong();
-            if (wantsLease(this)) {
-                leases.asked(nonce, clock());
-                proposeLease(new Command.RenewLease(name(), nonce, LEASE_MILLIS));
+            if (!isStopping && wantsLease(this)) {
+                Command.RenewLease request = leases.request(leaseMillis, clock());
+                lastRequests.put(incarnation, request);
+                proposeLease(request, random.nextInt(20) == 0 ? random.nextInt((int) (200 * MILLI)) : 0);
             }
-            at(now + LEASE_MILLIS * MILLI / 3, this::renew);
+            at(now + leaseMillis * MILLI / 3, this::renew);
         }
 
-        void proposeLease(Command.RenewLease command) {
+        /** Sends a command to the leaders. It arrives after this further delay, even if this member has restarted by then. */
+        private void proposeLease(Command.RenewLease command, long delay) {
             Written written = new Written(-1, Expiry.NEVER, List.of(command));
             for (Member other : members) {
                 if (other == this) {
                     propose(written);
                 } else if (other.leads > 0) {
-                    message(this, other, () -> other.propose(written));
+                    message(this, other, () -> other.at(now + delay, () -> other.propose(written)));
                 }
             }
         }
@@ -775,13 +834,13 @@ class LeaseSimulation {
 
     private void fault() {
         Member member = random.nextBoolean() ? any() : leader();
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(11)) {
             case 0, 1, 2 -> member.pausedUntil = now + random.nextInt((int) (250 * MILLI));
             case 3, 4, 5 -> member.cutUntil = now + random.nextInt((int) (300 * MILLI));
-            case 6 -> member.restart();
+            case 6 -> member.restart(false);
             case 7 -> any().snapshot();
             case 8 -> member.install(leader());
-            default -> {}
+            default -> member.at(now, member::stopGracefully);
         }
         if (random.nextInt(10) < 7) {
             at(now + random.nextInt((int) (60 * MILLI)), this::elect);

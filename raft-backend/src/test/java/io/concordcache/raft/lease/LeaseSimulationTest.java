@@ -3,8 +3,10 @@ package io.concordcache.raft.lease;
 import static io.concordcache.raft.lease.SimulationRunner.assertCaught;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -24,12 +26,14 @@ class LeaseSimulationTest {
         LongAdder byQuorum = new LongAdder();
         LongAdder writes = new LongAdder();
         LongAdder elections = new LongAdder();
+        LongAdder releases = new LongAdder();
         long first = Seeds.of("concord.lease.first", 1);
         String violations = SimulationRunner.violations(first, SEEDS, LeaseSimulation::new, simulation -> {
             byLease.add(simulation.leaseReads);
             byQuorum.add(simulation.barrierReads);
             writes.add(simulation.acknowledged);
             elections.add(simulation.elections);
+            releases.add(simulation.releases);
         });
         System.out.println(SEEDS + " seeds: " + byLease + " reads by lease, " + byQuorum + " by quorum, " + writes
                 + " writes, " + elections + " leaders");
@@ -38,6 +42,17 @@ class LeaseSimulationTest {
         assertThat(byQuorum.sum()).isGreaterThan(SEEDS);
         assertThat(writes.sum()).isGreaterThan(20 * SEEDS);
         assertThat(elections.sum()).isGreaterThan(SEEDS);
+        assertThat(releases.sum()).isGreaterThan(SEEDS);
+    }
+
+    @Test
+    void aReleaseThatEndsTheLeaseOfALaterRunIsCaught() {
+        assertCaught(seed -> new LeaseSimulation(seed) {
+            @Override
+            List<Command> effective(List<Command> commands) {
+                return releasingAllRuns(commands);
+            }
+        });
     }
 
     @Test

@@ -28,7 +28,7 @@ class MoveInvalidationTest {
     private static final SlotSet SLOTS = SlotSet.ofKeys(List.of(MOVING, MOVING_ABSENT));
     private static final ShardCommand RELEASE = new ShardCommand.Release(MOVE, PARTITION, MOVE);
 
-    private final ReadLeases member = new ReadLeases("m");
+    private final ReadLeases member = new ReadLeases("m", 1);
     private final SubLeases grantor = new SubLeases(now -> Long.MAX_VALUE, 0, LEASE, 100, 0);
     private final LeasedNearCache client = new LeasedNearCache(LEASE);
     private final LeasedNearCache.CacheView<String> view = client.open(PARTITION, new ConcurrentHashMap<>());
@@ -37,8 +37,7 @@ class MoveInvalidationTest {
 
     @BeforeEach
     void cacheAllKeys() {
-        member.asked(1, now);
-        member.applied(index, List.of(new Command.RenewLease("m", 1, 1)), now);
+        member.applied(index, List.of(member.request(1, now)), now);
         member.advanceStable(index);
         renew();
         for (Bytes key : KEYS) {

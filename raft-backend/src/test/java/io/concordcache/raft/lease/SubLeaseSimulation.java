@@ -69,10 +69,6 @@ class SubLeaseSimulation extends LeaseSimulation {
             at(chance.nextInt((int) (10 * MILLI)), () -> read(client));
         }
         at(100 * MILLI, this::clientFault);
-        if (!alone && chance.nextInt(3) == 0) {
-            Member leaving = members.get(chance.nextInt(members.size()));
-            at(end() - chance.nextInt((int) end() / 2), () -> server(leaving).giveBack());
-        }
     }
 
     @Override
@@ -95,7 +91,10 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     /** Returns how long clients may rely on a member's lease. */
     long left(Member member, long at) {
-        return alone ? Long.MAX_VALUE : member.leases.remainingNanos(at);
+        if (alone) {
+            return member.isStopping ? 0 : Long.MAX_VALUE;
+        }
+        return member.leases.remainingNanos(at);
     }
 
     boolean looksAtItsOwn() {
@@ -189,7 +188,6 @@ class SubLeaseSimulation extends LeaseSimulation {
         private @Nullable Member leader;
         private int term;
         private int matched;
-        private boolean gaveBack;
         private int readyIn;
 
         Server(Member member, boolean hasGranted) {
@@ -237,20 +235,11 @@ class SubLeaseSimulation extends LeaseSimulation {
             }
         }
 
-        void giveBack() {
-            if (!gaveBack) {
-                gaveBack = true;
-                member.leases.revoke();
-                tell(callBack(subLeases, member.clock()));
-                awaitEnd(member);
-            }
-        }
-
         // Client reads
 
         private void grant(Client client, String name, LeasedNearCache.LeaseRequest ask) {
             SubLeaseGrant granted = renew(this, name, ask.lease());
-            hasGranted |= granted.lease() != SubLeaseGrant.NO_LEASE;
+            hasGranted |= granted.lease() != SubLeaseGrant.NO_LEASE && !member.isStopping;
             client.hears(this, () -> {
                 boolean hadLapsed = !client.copies.isLeasedAt(client.clock());
                 SubLeaseSimulation.this.granted(client, ask, granted);
@@ -313,12 +302,33 @@ class SubLeaseSimulation extends LeaseSimulation {
         void found(int value, boolean mayKeep);
     }
 
-    private void awaitEnd(Member member) {
+    @Override
+    void afterDelegatedLeases(Member member, Runnable release) {
+        server(member).tell(callBack(server(member).subLeases, member.clock()));
+        awaitEnd(member, release);
+    }
+
+    private void awaitEnd(Member member, Runnable release) {
         if (mayGiveBack(server(member))) {
-            member.proposeLease(new Command.RenewLease(member.name(), 0, 0));
+            server(member).hasGranted = false;
+            release.run();
         } else {
-            at(now + 5 * MILLI, () -> awaitEnd(member));
+            member.at(now + 5 * MILLI, () -> awaitEnd(member, release));
         }
+    }
+
+    @Override
+    void checkAcknowledged(int key, int index) {
+        super.checkAcknowledged(key, index);
+        boolean wasInPause = inPause;
+        inPause = true; // the check takes no time
+        for (Client client : clients) {
+            LeasedNearCache.CachedRead<Integer> copy = copy(client, key, client.clock());
+            if (copy != null && copy.entry() < index) {
+                wouldServe(client.name(), copy.entry(), index);
+            }
+        }
+        inPause = wasInPause;
     }
 
     @Override
@@ -352,15 +362,14 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void restarted(Member member) {
+    void restarted(Member member, boolean wasGraceful) {
         Server before = server(member);
         before.readyIn = 0;
         before.leader = null;
-        if (chance.nextBoolean()) {
+        if (!wasGraceful && chance.nextBoolean()) {
             return; // only the server within the process restarted, so it remembers its leases
         }
         Server server = new Server(member, before.hasGranted);
-        server.gaveBack = before.gaveBack;
         servers.set(member.id, server);
         for (Client client : clients) {
             if (client.server == before) {
@@ -379,7 +388,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     @Override
     boolean wantsLease(Member member) {
-        return !alone && !server(member).gaveBack;
+        return !alone;
     }
 
     @Override

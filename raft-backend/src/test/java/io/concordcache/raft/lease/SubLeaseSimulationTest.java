@@ -167,6 +167,26 @@ class SubLeaseSimulationTest {
     }
 
     @Test
+    void aReleaseThatEndsTheLeaseOfALaterRunIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            List<Command> effective(List<Command> commands) {
+                return releasingAllRuns(commands);
+            }
+        });
+    }
+
+    @Test
+    void aSoleMemberThatGrantsALeaseWhileItStopsIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(4 * seed) {
+            @Override
+            long left(Member member, long at) {
+                return Long.MAX_VALUE;
+            }
+        });
+    }
+
+    @Test
     void aRewrittenLogThatIsNotHeldBackIsCaught() {
         assertCaught(1553, seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];

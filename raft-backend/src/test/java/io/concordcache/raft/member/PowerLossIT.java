@@ -11,6 +11,8 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.lease.LeaseMarker;
+import io.concordcache.raft.ratis.lease.SoleGrantor;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.PowerLossFiles;
@@ -128,10 +130,9 @@ class PowerLossIT extends FilesFixture {
         try {
             ClientLeaseManager leases = new ClientLeaseManager(
                     Duration.ofSeconds(1),
-                    now -> Long.MAX_VALUE,
+                    new SoleGrantor(() -> {}),
                     timer,
-                    disk,
-                    () -> {},
+                    LeaseMarker.in(disk),
                     new BufferPool(MemoryBudget.unshared()));
             leases.opened(0);
             var unused = leases.grant("client", 0, new Caller("test", PeerCertificate.NOBODY, null));

@@ -8,6 +8,7 @@ import io.concordcache.raft.near.RecentReads;
 import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -38,11 +39,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** How long to wait before retrying after access was denied. */
     private static final long DENIED_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /**
-     * If the wall clock and the monotonic clock drift apart by more between two requests, the machine may have been
-     * suspended.
-     */
-    private static final long CLOCK_GAP_MILLIS = 200;
 
     /** After this many consecutive requests without a lease, reads no longer wait for the next one. */
     private static final int MAX_AWAITED_REFUSALS = 2;
@@ -79,7 +75,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     private volatile long keepAliveNanos;
     private volatile Protocol protocol = Protocol.UNKNOWN;
-    private volatile long wallGap = wallGap();
 
     /** The requests that the grantor understands. */
     private enum Protocol {
@@ -126,10 +121,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         return asked != null && asked.address().equals(member.address());
     }
 
-    private static long wallGap() {
-        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    }
-
     /** Requests or renews the lease if that is due. Called before each read. */
     void onRead(long now) {
         reads.record(now);
@@ -154,7 +145,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     }
 
     private void keepAlive() {
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         if (reads.anyWithin(keepAliveNanos, now) && !servers.isInOutage()) {
             renewIfDue(now);
         }
@@ -177,7 +168,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         if (before != null && !isGrantor(current) && grantor.compareAndSet(before, current)) {
             release(before);
         }
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         renewIfDue(now);
         return copies.isLeasedAt(now) || refusals.get() >= MAX_AWAITED_REFUSALS ? DONE : lastRequest;
     }
@@ -186,12 +177,9 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         Member asked = servers.current();
         boolean isOther = !isGrantor(asked);
         Member before = grantor.getAndSet(asked);
-        long gap = wallGap();
-        boolean isLate = Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS;
-        wallGap = gap;
-        if (before != null && (isLate || isOther)) {
+        if (before != null && isOther) {
             release(before);
-            renewIfDue(System.nanoTime());
+            renewIfDue(LeaseClock.nanos());
             return;
         }
         if (!copies.isLeasedAt(ask.since()) && wasLeased.getAndSet(false)) {
@@ -227,7 +215,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
      * one, and is kept if it grants none.
      */
     CompletableFuture<Boolean> moveTo(Member next) {
-        long since = System.nanoTime();
+        long since = LeaseClock.nanos();
         if (!copies.isLeasedAt(since)) {
             return CompletableFuture.completedFuture(servers.use(next));
         }
@@ -241,7 +229,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** A read that races with this may release the new lease, and then requests another. */
     private boolean adopt(Member next, Response.LeaseGrant granted, long since) {
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         long nanos = Math.min(granted.nanos(), longest);
         if (now - since >= nanos || !servers.use(next)) {
             sendRelease(next, granted.lease());
@@ -274,7 +262,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** Returns the request to another member that replaces a failed one, or a completed future. */
     private CompletableFuture<?> onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, Response response) {
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeaseGrant.NO_LEASE;
             long nanos = isLease ? Math.min(granted.nanos(), longest) : granted.nanos();
@@ -330,7 +318,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     @Override
     public Runnable finish() {
         keepAliveNanos = 0;
-        boolean isHeld = copies.isLeasedAt(System.nanoTime());
+        boolean isHeld = copies.isLeasedAt(LeaseClock.nanos());
         release(grantor.get());
         CompletableFuture<?> released = isHeld ? lastRelease : DONE;
         return () -> {

@@ -6,6 +6,7 @@ import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.near.SubLeaseGrant;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class LeasedCache {
 
     /** Returns the entry that may serve a read now, or null, and keeps the lease alive. The caller checks its TTL. */
     LeasedNearCache.@Nullable CachedRead<Entry> get(Bytes key) {
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         lease.onRead(now);
         return view.get(key, now);
     }
@@ -63,8 +64,8 @@ final class LeasedCache {
     /** As {@link #get}, for all keys at one instant. */
     @Nullable
     List<LeasedNearCache.CachedRead<Entry>> getAll(List<Bytes> keys) {
-        lease.onRead(System.nanoTime());
-        return view.getAll(keys, System::nanoTime);
+        lease.onRead(LeaseClock.nanos());
+        return view.getAll(keys, LeaseClock::nanos);
     }
 
     /** See {@link ClientLease#acquire}. */

@@ -8,6 +8,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.NearCachePool;
@@ -234,7 +235,7 @@ final class NearCacheReader implements EntryReader {
     public long revision(Bytes key) {
         long mask = reads.revisionMask();
         LeasedNearCache.CachedRead<Entry> copy =
-                leased == null || ended ? null : leased.view().get(key, System.nanoTime());
+                leased == null || ended ? null : leased.view().get(key, LeaseClock.nanos());
         Entry entry = copy == null ? null : copy.entry();
         return entry == null ? NO_REVISION : entry.version() ^ mask;
     }
@@ -288,7 +289,7 @@ final class NearCacheReader implements EntryReader {
         if (!subscribed) {
             subscribe();
         }
-        long now = System.nanoTime();
+        long now = LeaseClock.nanos();
         BoundedStalenessCache.Fence fence = copies.fence(now);
         if (fence != null) {
             send(fence);

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -56,7 +57,7 @@ final class OwnWriteCacher {
             Request request,
             Function<Request, CompletableFuture<Response>> call) {
         boolean isReading =
-                lease.wasReadingAt(System.nanoTime() - READING_NANOS) && lease.canRevalidateAt(servers.current());
+                lease.wasReadingAt(LeaseClock.nanos() - READING_NANOS) && lease.canRevalidateAt(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
         if (values.isEmpty()) {
             return call.apply(request);

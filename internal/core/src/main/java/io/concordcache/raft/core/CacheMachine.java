@@ -3,8 +3,8 @@ package io.concordcache.raft.core;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * The replicated state machine: applies log entries in order. Deterministic. Confined to one thread, except for the
@@ -106,16 +106,16 @@ public final class CacheMachine {
      * between two entries; only one view may be open at a time.
      */
     public StateView view() {
-        return view(holder -> true);
+        return view(state.leases());
     }
 
     /**
-     * Like {@link #view()}, but omits expired read leases.
+     * Like {@link #view()}, with the read leases that may be valid now.
      *
-     * @param mayHoldLease tests whether a member's last read lease may still be valid
+     * @param leases their remaining milliseconds, by holder
      */
-    public StateView view(Predicate<String> mayHoldLease) {
-        return new StateView(state, mayHoldLease);
+    public StateView view(Map<String, Long> leases) {
+        return new StateView(state, leases);
     }
 
     /**

@@ -47,7 +47,6 @@ public final class CacheState {
     /** In access order, so that idle sessions come first. */
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The duration of each holder's latest read lease, in milliseconds. */
     private final SortedMap<String, Long> leases = new TreeMap<>();
 
     private final SoftLocks softLocks = new SoftLocks(this);
@@ -514,21 +513,9 @@ public final class CacheState {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    /**
-     * Returns the possible holders of read leases, each with the duration of its last grant in milliseconds. Writer
-     * thread only.
-     */
+    /** Returns the read leases in the snapshot that this state was loaded from: their milliseconds by holder. Writer thread only. */
     public SortedMap<String, Long> leases() {
         return leases;
-    }
-
-    Outcome lease(String holder, long millis) {
-        if (millis == 0) {
-            leases.remove(holder);
-        } else {
-            leases.put(holder, millis);
-        }
-        return new Outcome(Outcome.Status.HELD, 0, null, 0);
     }
 
     SortedMap<Long, ChunkedTransfer> transfers() {

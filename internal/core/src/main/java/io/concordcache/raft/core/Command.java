@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated command. Commands are immutable and carry data, never code.
@@ -413,15 +414,33 @@ public sealed interface Command {
      * Grants or renews a member's read lease, counted from when the member sent this command. During the lease the
      * member serves linearizable reads from its own replica, and writes wait for it.
      *
-     * @param holder the member's id
-     * @param nonce chosen by the holder to recognize its own command when it applies it
-     * @param millis the duration in elapsed time; 0 releases the lease
+     * <p>The command changes no replicated state. Each member tracks the leases by its own clock.
+     *
+     * @param holder the member's id; see {@link #release} for an exception
+     * @param nonce chosen by the holder to recognize its own command when it applies it, and to name it in a release
+     * @param millis the duration in elapsed time; 0 in a release
      */
     record RenewLease(String holder, long nonce, long millis) implements Command {
+        /** No member's id begins with it. */
+        private static final String RELEASE_PREFIX = "=";
+
         public RenewLease {
             if (millis < 0) {
                 throw new IllegalArgumentException("lease duration must not be negative: " + millis + " ms");
             }
+        }
+
+        /**
+         * Returns the command that ends the grant with this nonce. It has a prefix before the member's id, because release 0.7.0 would
+         * otherwise end whatever lease the member holds when the command arrives.
+         */
+        public static RenewLease release(String member, long nonce) {
+            return new RenewLease(RELEASE_PREFIX + member, nonce, 0);
+        }
+
+        /** Returns the member whose grant this command ends, or null. A release by 0.7.0 names no grant, and ends none. */
+        public @Nullable String releasedHolder() {
+            return millis == 0 && holder.startsWith(RELEASE_PREFIX) ? holder.substring(RELEASE_PREFIX.length()) : null;
         }
 
         @Override
@@ -431,7 +450,7 @@ public sealed interface Command {
 
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
-            return List.of(state.lease(holder, millis));
+            return List.of(new Outcome(Outcome.Status.HELD, 0, null, 0));
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +120,7 @@ public final class StateView implements AutoCloseable {
     private final SortedMap<LockId, SoftLocks.Lock> softLocks;
     private final Map<LockId, Long> endedLocks;
 
-    StateView(CacheState state, Predicate<String> mayHoldLease) {
+    StateView(CacheState state, Map<String, Long> leases) {
         this.state = state;
         lastStamp = state.lastStamp();
         level = state.level();
@@ -135,8 +134,7 @@ public final class StateView implements AutoCloseable {
         historyFloor = state.history().floor();
         history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));
-        leases = new TreeMap<>(state.leases());
-        leases.keySet().removeIf(mayHoldLease.negate());
+        this.leases = new TreeMap<>(leases);
         state.transfers().forEach((id, transfer) -> transfers.put(id, transfer.copy()));
         for (CacheData data : state.all()) {
             RetainedEntries retained = new RetainedEntries(lastStamp, state.footprint(), retainedBytes);

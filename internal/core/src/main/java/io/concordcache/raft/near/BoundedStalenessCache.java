@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A near cache with bounded staleness: keeps entries of one cache until the change feed invalidates them. All times are
- * nanoseconds of one local monotonic clock.
+ * nanoseconds of the local {@code LeaseClock}.
  *
  * <p>An entry is served only while the node knows that it has received every change that was acknowledged before some
  * moment within the staleness bound. A fence establishes that moment: the node notes the time and requests the index of

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client side of {@code SubLeases}: a near cache that serves linearizable reads while the client holds a sub-lease
- * from a member and the entry has not been invalidated. All times are nanoseconds of the client's monotonic clock; only
+ * from a member and the entry has not been invalidated. All times are nanoseconds of the client's {@code LeaseClock}; only
  * differences are meaningful. See {@code docs/adr/0023-sub-leases.md} for the correctness argument.
  *
  * <p>The client must follow this protocol:

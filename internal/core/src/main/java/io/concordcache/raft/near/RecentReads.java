@@ -1,6 +1,6 @@
 package io.concordcache.raft.near;
 
-/** Tracks the time of a node's last read, to within 10 ms. Times are nanoseconds of one monotonic clock. Thread-safe and lock-free. */
+/** Tracks the time of a node's last read, to within 10 ms. Times are nanoseconds of the {@code LeaseClock}. Thread-safe and lock-free. */
 public final class RecentReads {
     /** Concurrent readers rarely write the shared field. */
     private static final long RESOLUTION_NANOS = 10_000_000;

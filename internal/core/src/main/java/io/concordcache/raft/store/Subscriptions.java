@@ -52,6 +52,10 @@ public final class Subscriptions {
                 || (kinds.contains(Change.Kind.EVICTED) && listener.needsEvictedKeys());
     }
 
+    public boolean isEmpty() {
+        return listeners.isEmpty();
+    }
+
     /** Returns the ids of the caches that have listeners now. */
     public Set<Long> cacheIds() {
         return Set.copyOf(listeners.keySet());

@@ -135,6 +135,7 @@ final class GoldenSamples {
                 new Command.Invalidate(new Slot(cache, VALUE)),
                 new Command.RenewLease("m1", 5, 1_000),
                 new Command.Part(0, 0, 2, VALUE));
+        machine.state().leases().put("m1", 1_000L);
         machine.apply(new LogEntry(1_001, client, 2, 1, commands));
         return machine;
     }

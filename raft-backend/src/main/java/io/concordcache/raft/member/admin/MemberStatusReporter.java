@@ -16,6 +16,7 @@ import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
@@ -234,7 +235,7 @@ public final class MemberStatusReporter {
                 commit,
                 applied,
                 leads ? 0 : lag,
-                cluster != null && machine.leases().isHeld(System.nanoTime()),
+                cluster != null && machine.leases().isHeld(LeaseClock.nanos()),
                 barrier.rounds(),
                 barrier.waiting(),
                 sizes.log(),

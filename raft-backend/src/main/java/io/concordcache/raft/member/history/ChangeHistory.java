@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recent changes of the watched caches, with their old values, which the log lacks. It is bounded by age and by the memory budget,
- * and drops the oldest changes first. Has no thread, and takes no lock of its callers. Thread-safe.
+ * and drops the oldest changes first. Readers get only stable changes. Has no thread, and takes no lock of its callers. Thread-safe.
  */
 public final class ChangeHistory {
     static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -97,6 +97,10 @@ public final class ChangeHistory {
     /** The first entries of recent terms. A log that was rolled back differs from its predecessor at one of them. */
     private final Deque<Checkpoint> checkpoints = new ArrayDeque<>();
 
+    /** The caches that have changes beyond the stable index. */
+    private final Set<WatchedCache> withheld = new HashSet<>();
+
+    private long stableIndex = -1;
     private boolean isCheckpointDue;
     private long index = -1;
     private long stamp = Stamp.ZERO;
@@ -181,6 +185,18 @@ public final class ChangeHistory {
         trim();
     }
 
+    /** Lets readers have the changes up to this log index. Returns whether it has woken a reader. */
+    public synchronized boolean advanceStable(long stable) {
+        stableIndex = stable;
+        boolean hasWoken = false;
+        for (WatchedCache cache : withheld) {
+            cache.readers.forEach(Reader::wake);
+            hasWoken |= !cache.readers.isEmpty();
+        }
+        withheld.removeIf(cache -> cache.batches.higherKey(stable) == null);
+        return hasWoken;
+    }
+
     private void record(long entryIndex, long entryStamp, List<Change> changes) {
         if (exempt != null && !isUnread(exempt)) {
             exempt = null;
@@ -198,7 +214,11 @@ public final class ChangeHistory {
                 oldestFirst.add(batch);
                 cache.batches.put(entryIndex, batch);
                 bytes += batch.bytes;
-                cache.readers.forEach(Reader::wake);
+                if (entryIndex > stableIndex) {
+                    withheld.add(cache);
+                } else {
+                    cache.readers.forEach(Reader::wake);
+                }
             }
             addTo(batch, change);
         }
@@ -328,6 +348,10 @@ public final class ChangeHistory {
         long size = 0;
         for (Batch batch :
                 cache.batches.subMap(after.index(), false, end.index(), true).values()) {
+            if (batch.index > stableIndex) {
+                ChangeCursor before = new ChangeCursor(end.cluster(), batch.index - 1, batch.stampBefore, 0);
+                return page(changes, before.isAfter(after) ? before : after);
+            }
             for (int i = batch.index == after.index() + 1 ? after.offset() : 0; i < batch.changes.size(); i++) {
                 size += ResponseCodec.sizeBound(batch.changes.get(i));
                 if (size > PAGE_BYTES && !changes.isEmpty()) {

@@ -41,12 +41,16 @@ public final class LocalListeners {
         return subscriptions.add(cacheId, listener);
     }
 
+    boolean isEmpty() {
+        return subscriptions.isEmpty();
+    }
+
     Set<Long> cacheIds() {
         return subscriptions.cacheIds();
     }
 
     /** Publishes the changes of the log entry that ends at this position, unless it is being replayed. */
-    public synchronized void applied(ChangeCursor end, List<Change> changes) {
+    synchronized void applied(ChangeCursor end, List<Change> changes) {
         if (leavesLog(end) || end.isAfter(published)) {
             published = end;
             isPublishing = true;

@@ -40,18 +40,22 @@ public final class IdentityFile {
     private static final String INITIAL_VOTERS = "initial.voters";
     private static final String INITIAL_REPLICAS = "initial.replicas";
 
+    private static final String UPGRADED_PEERS = "peers.upgraded";
+
     private static final String RECOVERY_AFTER = "recovery.after";
     private static final String RETIRED_TERM = "retired.term";
     private static final String RETIRED_INDEX = "retired.index";
 
     private final Path file;
     private final long incarnation;
+    private final boolean isNew;
     private volatile Properties content;
     private volatile ClusterId clusterId;
 
     private IdentityFile(Path file, Properties content) {
         this.file = file;
         this.content = content;
+        this.isNew = !Files.exists(file);
         this.incarnation = HexFormat.fromHexDigitsToLong(content.getProperty(OWN, ""));
         this.clusterId = clusterId(content);
         var unused = initialMembership(); // fails early if the file is corrupt
@@ -90,6 +94,7 @@ public final class IdentityFile {
         if (identity == null) {
             Properties content = new Properties();
             content.setProperty(OWN, hex(new SecureRandom().nextLong() | 1));
+            content.setProperty(UPGRADED_PEERS, "true");
             identity = new IdentityFile(directory.resolve(ClusterSettings.MEMBER_FILE), content);
         }
         String owner = identity.memberId();
@@ -118,6 +123,22 @@ public final class IdentityFile {
     @Nullable
     String memberId() {
         return content.getProperty(ClusterSettings.MEMBER_ID);
+    }
+
+    /** Returns whether this is the first run of this member in this directory. */
+    boolean isNew() {
+        return isNew;
+    }
+
+    /** Returns whether the other members were last known to run release 0.8.0 or newer. */
+    boolean hasUpgradedPeers() {
+        return Boolean.parseBoolean(content.getProperty(UPGRADED_PEERS));
+    }
+
+    void setUpgradedPeers(boolean areUpgraded) throws IOException {
+        if (areUpgraded != hasUpgradedPeers()) {
+            save(Map.of(UPGRADED_PEERS, String.valueOf(areUpgraded)));
+        }
     }
 
     /** Returns the random number of this directory; never 0. */

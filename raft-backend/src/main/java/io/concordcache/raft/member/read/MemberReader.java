@@ -12,6 +12,7 @@ import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ public final class MemberReader implements EntryReader {
             // Order matters: check the lease, read the entry, then check that it is settled
             // (docs/adr/0009-read-leases.md).
             ReadLeases leases = from.leases();
-            long now = System.nanoTime();
+            long now = LeaseClock.nanos();
             if (keepsAlive) {
                 leases.recentReads().record(now);
             }
@@ -116,7 +117,7 @@ public final class MemberReader implements EntryReader {
         boolean leased = level == ReadLevel.LINEARIZABLE && !singleNode;
         // Same order as in get: lease, state, settled.
         if (leased) {
-            long now = System.nanoTime();
+            long now = LeaseClock.nanos();
             from.leases().recentReads().record(now);
             if (!from.leases().mayRead(cacheId, key, now)) {
                 return false;

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
@@ -73,14 +74,14 @@ public final class ReplicaReader {
 
     private void keepLeaseAlive(ReadLevel level, int wanted) {
         if (level == ReadLevel.LINEARIZABLE && wanted > 0 && !singleNode) {
-            replica.stateMachine().leases().recentReads().record(System.nanoTime());
+            replica.stateMachine().leases().recentReads().record(LeaseClock.nanos());
         }
     }
 
     private Found lookUpAll(long cacheId, List<Bytes> all, ReadLevel level, int wanted) {
         List<Bytes> keys = all.subList(0, wanted);
         RatisStateMachine from =
-                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, all, System.nanoTime()));
+                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, all, LeaseClock.nanos()));
         long index = visibleIndex(from);
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
         if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
@@ -124,7 +125,7 @@ public final class ReplicaReader {
     private @Nullable Found tryLookUpAll(long cacheId, List<Bytes> keys, int wanted) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
-                || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
+                || !(from.leases().mayReadAll(cacheId, keys, LeaseClock.nanos()) || replica.isSoleMemberAndLeader())
                 || !from.state().exists(cacheId)
                 || from.state().shards().isPartitioned(cacheId)) {
             return null;

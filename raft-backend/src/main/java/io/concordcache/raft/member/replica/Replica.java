@@ -60,6 +60,9 @@ public final class Replica {
         /** The applied index has advanced, possibly by one of Raft's own entries. */
         void advanced(long index);
 
+        /** As {@link StateMachineListener#stable}. */
+        default void stable(long index) {}
+
         void leading(CacheState state);
 
         void notLeading();
@@ -406,6 +409,11 @@ public final class Replica {
         @Override
         public void advanced() {
             listener.advanced(stateMachine.applied().get());
+        }
+
+        @Override
+        public void stable(long index) {
+            listener.stable(index);
         }
 
         @Override

@@ -59,7 +59,7 @@ public final class ResumableStreams {
             return;
         }
         if (index >= committedIndex || index % BATCH_ENTRIES == 0) {
-            context.due().forEach(ResumableStream::flush);
+            flush();
         }
         if (isScheduled.compareAndSet(false, true)) {
             try {
@@ -68,6 +68,11 @@ public final class ResumableStreams {
                 // the store is closing
             }
         }
+    }
+
+    /** Sends what the history has for the streams that it has woken. Does not block. */
+    public void flush() {
+        context.due().forEach(ResumableStream::flush);
     }
 
     /** Sends the current position to each client that does not have it. */

@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.lease;
 
-import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
@@ -8,7 +7,6 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.Log;
@@ -18,34 +16,28 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
-import io.concordcache.raft.store.LimitedExecutor;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,12 +49,7 @@ import org.slf4j.Logger;
  */
 public final class ClientLeaseManager implements LogObserver {
     private static final Logger LOG = Log.of(ClientLeaseManager.class);
-    /** A marker file. It exists while clients may hold leases that this member would not know of after a restart. */
-    private static final String FILE = "client-leases";
-
     private static final int MAX_NEAR_ENTRIES = 1_000_000;
-    /** After this many unacknowledged invalidations to a client, further ones are sent off the writing thread. */
-    private static final int MAX_UNACKNOWLEDGED = 64;
     /** How long a client waits before it retries a refused lease request. */
     private static final Duration REFUSAL_BACKOFF = Duration.ofMinutes(1);
     /** A client that has not renewed for this many lease periods is forgotten. */
@@ -70,26 +57,26 @@ public final class ClientLeaseManager implements LogObserver {
 
     private record Waiter(long index, CompletableFuture<Void> done) {}
 
-    private static final class Client {
-        private volatile Caller caller;
-        private volatile long asked;
-        private final AtomicInteger unacknowledged = new AtomicInteger();
-        /** One for each client, so that a paused one delays no others. */
-        private final Executor sender;
+    /** The member that grants the leases. No method blocks. */
+    public interface Grantor {
+        /** Returns the nanoseconds that remain of its own lease, or {@link Long#MAX_VALUE} if it needs none. */
+        long remainingNanos();
 
-        Client(Caller caller, long asked, Executor threads) {
-            this.sender = new LimitedExecutor(threads, 1, Duration.ofSeconds(1));
-            this.caller = caller;
-            this.asked = asked;
-        }
+        /** Called when the confirmed index may have advanced. */
+        void confirmed();
+
+        /** Returns the time of its monotonic clock. */
+        long nanoTime();
     }
 
+    /** A client's connection, and the time of its last lease request. */
+    private record Client(Caller caller, long asked) {}
+
     private final Duration longest;
-    private final LongUnaryOperator own;
+    private final Grantor grantor;
     private final ScheduledExecutorService scheduler;
-    private final Runnable confirmed;
     private final IndexBudget budget;
-    private final @Nullable Path file;
+    private final LeaseMarker marker;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final LongAdder localHits = new LongAdder();
@@ -98,7 +85,6 @@ public final class ClientLeaseManager implements LogObserver {
     /** The number of unfinished calls of {@link #withoutLeases}. */
     private final AtomicInteger suspensions = new AtomicInteger();
 
-    private final ExecutorService sender = Executors.newCachedThreadPool(StoreThreads.daemon("concord-drops"));
     /** Null until the log is open, and if leases are disabled and were before the restart too. */
     private volatile @Nullable SubLeases leases;
 
@@ -111,26 +97,21 @@ public final class ClientLeaseManager implements LogObserver {
     /**
      * Grants leases of at most {@code longest}; none if it is zero.
      *
-     * @param own maps a time to the nanoseconds that then remain of this member's own lease
-     * @param directory holds the marker file for the next start; null if no state survives a restart
-     * @param confirmed runs when the confirmed index may have advanced; must not block
      * @param pool accounts for the index of the clients' near-cache entries
      */
     public ClientLeaseManager(
             Duration longest,
-            LongUnaryOperator own,
+            Grantor grantor,
             ScheduledExecutorService scheduler,
-            @Nullable Path directory,
-            Runnable confirmed,
+            LeaseMarker marker,
             BufferPool pool) {
         BufferPool.BorrowingAccount index = pool.borrowingAccount();
         this.budget = new IndexBudget(JvmHeap.layout(), index::limit, index::add);
         this.longest = longest;
         this.longestHeld = longest;
-        this.own = now -> suspensions.get() > 0 ? 0 : own.applyAsLong(now);
+        this.grantor = grantor;
         this.scheduler = scheduler;
-        this.file = directory == null ? null : directory.resolve(FILE);
-        this.confirmed = confirmed;
+        this.marker = marker;
     }
 
     /** Called with the log's last index, before this member reports it to anyone. */
@@ -138,22 +119,33 @@ public final class ClientLeaseManager implements LogObserver {
     public synchronized void opened(long lastIndex) {
         SubLeases earlier = leases;
         if (earlier != null) { // the Raft server has restarted, possibly from a snapshot of another member
-            sendInvalidations(earlier.replacing(lastIndex, System.nanoTime()));
+            sendInvalidations(earlier.replacing(lastIndex, grantor.nanoTime()));
+            return;
         }
-        Path marker = file != null && Files.exists(file) ? file : null;
-        if (earlier != null || (longest.isZero() && marker == null)) {
+        Duration beforeRestart = marker.read();
+        if (longest.isZero() && beforeRestart == null) {
             return;
         }
         SubLeases granting = new SubLeases(
-                own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
-        if (marker != null) {
-            longestHeld = Duration.ofNanos(Math.max(longest.toNanos(), readMarker(marker)));
-            granting.awaitEarlierLeases(longestHeld.toNanos(), System.nanoTime());
+                now -> grantableNanos(),
+                new SecureRandom().nextLong(),
+                longest.toNanos(),
+                MAX_NEAR_ENTRIES,
+                lastIndex,
+                budget);
+        if (beforeRestart != null) {
+            longestHeld = Collections.max(List.of(longest, beforeRestart));
+            granting.awaitEarlierLeases(longestHeld.toNanos(), grantor.nanoTime());
         }
         leases = granting;
-        if (marker != null) {
+        if (beforeRestart != null) {
             wakeLater();
         }
+    }
+
+    /** Runs under the lock of the leases, so that no grant slips in after {@link #revokeAll}. */
+    private long grantableNanos() {
+        return ended || suspensions.get() > 0 ? 0 : grantor.remainingNanos();
     }
 
     // Clients
@@ -180,12 +172,12 @@ public final class ClientLeaseManager implements LogObserver {
         return grant(
                 request.client(),
                 caller,
-                granting -> granting.renewResumable(request.client(), request.lease(), System.nanoTime()));
+                granting -> granting.renewResumable(request.client(), request.lease(), grantor.nanoTime()));
     }
 
     /** Handles the request of a client that cannot resume a lease. */
     public Response.LeaseGrant grant(String client, long lease, Caller caller) {
-        return grant(client, caller, granting -> granting.renew(client, lease, System.nanoTime()));
+        return grant(client, caller, granting -> granting.renew(client, lease, grantor.nanoTime()));
     }
 
     private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeaseGrant> renewal) {
@@ -193,41 +185,24 @@ public final class ClientLeaseManager implements LogObserver {
         if (granting == null || !isGranting() || !ensureMarker(granting)) {
             return new Response.LeaseGrant(SubLeaseGrant.NO_LEASE, REFUSAL_BACKOFF.toNanos(), null);
         }
-        long now = System.nanoTime();
-        Client known = clients.computeIfAbsent(client, name -> new Client(caller, now, sender));
-        known.caller = caller;
-        known.asked = now;
+        long now = grantor.nanoTime();
+        clients.put(client, new Client(caller, now));
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
         SubLeaseGrant granted = renewal.apply(granting);
         Invalidation surplus = granted.surplus();
         return new Response.LeaseGrant(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }
 
-    /** Writes the marker file if necessary. Returns false if that fails. */
+    /** Writes the marker if necessary. Returns false if that fails. */
     private boolean ensureMarker(SubLeases granting) {
-        return marked || file == null || writeMarker(file, granting);
+        return marked || writeMarker(granting);
     }
 
-    /** Returns the longest lease duration of the previous run, in nanoseconds. */
-    private static long readMarker(Path mark) {
-        try {
-            return Long.parseLong(Files.readString(mark).strip());
-        } catch (IOException | NumberFormatException e) {
-            LOG.debug("cannot read the lease marker file; assuming the current lease duration", e);
-            return 0;
+    private synchronized boolean writeMarker(SubLeases granting) {
+        if (!marked) {
+            marked = marker.write(granting.allLeasesEnded(grantor.nanoTime()) ? longest : longestHeld);
         }
-    }
-
-    private synchronized boolean writeMarker(Path mark, SubLeases granting) {
-        Duration lease = granting.allLeasesEnded(System.nanoTime()) ? longest : longestHeld;
-        try {
-            DurableFiles.replace(mark, String.valueOf(lease.toNanos()).getBytes(StandardCharsets.UTF_8));
-            marked = true;
-            return true;
-        } catch (IOException e) {
-            LOG.debug("cannot write the lease marker file; refusing client leases", e);
-            return false;
-        }
+        return marked;
     }
 
     /**
@@ -238,7 +213,7 @@ public final class ClientLeaseManager implements LogObserver {
     public boolean registerRead(long lease, long cacheId, Bytes key, long applied, long expiresAtMillis) {
         SubLeases granting = leases;
         return granting != null
-                && granting.tryRegister(lease, new Slot(cacheId, key), applied, expiresAtMillis, System.nanoTime());
+                && granting.tryRegister(lease, new Slot(cacheId, key), applied, expiresAtMillis, grantor.nanoTime());
     }
 
     /** Handles a client's acknowledgement of an invalidation, or the release of its lease if {@code number} is 0. */
@@ -252,10 +227,7 @@ public final class ClientLeaseManager implements LogObserver {
         } else {
             granting.acknowledge(lease, number, served);
         }
-        caller.client().invalidationAcknowledged(number, System.nanoTime());
-        clients.values().stream()
-                .filter(client -> client.caller.equals(caller))
-                .forEach(client -> client.unacknowledged.set(0));
+        caller.client().invalidationAcknowledged(number, grantor.nanoTime());
         completeWaiters();
     }
 
@@ -265,13 +237,8 @@ public final class ClientLeaseManager implements LogObserver {
             if (client == null) {
                 continue; // its lease will expire
             }
-            Response message = response(drop);
-            client.caller.client().invalidationSent(drop.number(), System.nanoTime(), longest.toNanos());
-            if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
-                client.caller.push(message);
-            } else {
-                client.sender.execute(() -> client.caller.push(message));
-            }
+            client.caller.client().invalidationSent(drop.number(), grantor.nanoTime(), longest.toNanos());
+            client.caller.push(response(drop));
         }
         if (!drops.isEmpty()) {
             wakeLater();
@@ -298,7 +265,8 @@ public final class ClientLeaseManager implements LogObserver {
 
     public Usage usage() {
         SubLeases granting = leases;
-        return new Usage(localHits.sum(), remoteReads.sum(), granting == null ? 0 : granting.lapses(System.nanoTime()));
+        return new Usage(
+                localHits.sum(), remoteReads.sum(), granting == null ? 0 : granting.lapses(grantor.nanoTime()));
     }
 
     public void countRemoteReads(int keys) {
@@ -320,7 +288,7 @@ public final class ClientLeaseManager implements LogObserver {
                 entry.commands().forEach(command -> reportRelease(command, state, granting));
             }
             sendInvalidations(granting.appending(
-                    index, entry.leaderMillis(), withChunksResolved(entry.commands(), state), System.nanoTime()));
+                    index, entry.leaderMillis(), withChunksResolved(entry.commands(), state), grantor.nanoTime()));
         }
     }
 
@@ -357,7 +325,7 @@ public final class ClientLeaseManager implements LogObserver {
      */
     public long confirmed() {
         SubLeases granting = leases;
-        return granting == null ? Long.MAX_VALUE : granting.confirmed(System.nanoTime());
+        return granting == null ? Long.MAX_VALUE : granting.confirmed(grantor.nanoTime());
     }
 
     /** Completes when {@link #confirmed} reaches this index, through acknowledgements or the expiry of leases. */
@@ -391,7 +359,7 @@ public final class ClientLeaseManager implements LogObserver {
             left = !waiters.isEmpty();
         }
         served.forEach(waiter -> waiter.done.complete(null));
-        confirmed.run();
+        grantor.confirmed();
         if (left || upTo != Long.MAX_VALUE) {
             wakeLater();
         }
@@ -404,7 +372,7 @@ public final class ClientLeaseManager implements LogObserver {
             return;
         }
         // Also if it is 0: the last lease may have expired since the waiters were checked.
-        long nanos = granting.nanosUntilNextExpiry(System.nanoTime());
+        long nanos = granting.nanosUntilNextExpiry(grantor.nanoTime());
         try {
             var unused = scheduler.schedule(
                     () -> {
@@ -425,7 +393,7 @@ public final class ClientLeaseManager implements LogObserver {
     void replacing(long lastIndex) {
         SubLeases granting = leases;
         if (granting != null) {
-            sendInvalidations(granting.replacing(lastIndex, System.nanoTime()));
+            sendInvalidations(granting.replacing(lastIndex, grantor.nanoTime()));
             awaitEnd(longestHeld);
         }
     }
@@ -439,7 +407,7 @@ public final class ClientLeaseManager implements LogObserver {
     public void revokeAll() {
         SubLeases granting = leases;
         if (granting != null) {
-            sendInvalidations(granting.revokeAll(System.nanoTime()));
+            sendInvalidations(granting.revokeAll(grantor.nanoTime()));
         }
     }
 
@@ -467,17 +435,17 @@ public final class ClientLeaseManager implements LogObserver {
     /** Waits until no client holds a lease or the timeout elapses. Returns whether none holds one. */
     private boolean awaitEnd(Duration timeout) {
         SubLeases granting = leases;
-        if (granting == null || granting.allLeasesEnded(System.nanoTime())) {
+        if (granting == null || granting.allLeasesEnded(grantor.nanoTime())) {
             return true;
         }
         try {
             await(Long.MAX_VALUE - 1).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+        } catch (ExecutionException | TimeoutException e) {
             LOG.debug("clients still hold leases", e);
         }
-        return granting.allLeasesEnded(System.nanoTime());
+        return granting.allLeasesEnded(grantor.nanoTime());
     }
 
     /** Stops granting leases and revokes the current ones. Returns whether all have ended within the timeout. */
@@ -485,14 +453,9 @@ public final class ClientLeaseManager implements LogObserver {
         ended = true;
         revokeAll();
         boolean over = awaitEnd(timeout);
-        if (over && leases != null && file != null) {
-            try {
-                Files.deleteIfExists(file);
-            } catch (IOException e) {
-                LOG.debug("cannot delete the lease marker file; the next start will wait one lease period", e);
-            }
+        if (over && leases != null) {
+            marker.delete();
         }
-        sender.shutdown();
         return over;
     }
 }

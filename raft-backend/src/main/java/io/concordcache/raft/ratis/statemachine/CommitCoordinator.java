@@ -5,6 +5,7 @@ import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.lease.ReadLeases;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommitCoordinator {
     private final ReadLeases leases;
     private final boolean alone;
+    private final LongConsumer onStable;
     private final AppliedIndex stable = new AppliedIndex();
 
     /** Null before the server starts. */
@@ -21,7 +23,9 @@ public final class CommitCoordinator {
 
     private volatile boolean handsOver;
 
-    CommitCoordinator(ReadLeases leases, boolean alone) {
+    /** @param onStable receives the stable index before the writes up to it are acknowledged */
+    CommitCoordinator(ReadLeases leases, boolean alone, LongConsumer onStable) {
+        this.onStable = onStable;
         this.leases = leases;
         this.alone = alone;
     }
@@ -101,7 +105,9 @@ public final class CommitCoordinator {
     /** Wakes the waiters after the stable index has advanced. */
     public void stableReached() {
         synchronized (stable) {
-            stable.advanceTo(leases.stable());
+            long index = leases.stable();
+            onStable.accept(index);
+            stable.advanceTo(index);
         }
     }
 

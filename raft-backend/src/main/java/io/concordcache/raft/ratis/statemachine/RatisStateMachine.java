@@ -35,6 +35,7 @@ import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -130,8 +131,8 @@ public final class RatisStateMachine extends BaseStateMachine {
         this.alone = cluster == null;
         this.durability = settings.logDurability();
         this.operationTimeout = settings.operationTimeout();
-        this.leases = new ReadLeases(cluster == null ? "" : cluster.self().id());
-        this.commits = new CommitCoordinator(leases, alone);
+        this.leases = new ReadLeases(cluster == null ? "" : cluster.self().id(), new SecureRandom().nextInt());
+        this.commits = new CommitCoordinator(leases, alone, index -> this.listener.stable(index));
         this.snapshots = new SnapshotTaker(
                 settings, memory, storage, writer, snapshotTaken, () -> leases.holders(System.nanoTime()));
     }
@@ -469,10 +470,6 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Returns why this member has diverged from the leader, or null if it has not. */
     public @Nullable String divergence() {
         return divergence.get();
-    }
-
-    public void revokeLease() {
-        leases.revoke();
     }
 
     /** Requests a snapshot at the next entry. */

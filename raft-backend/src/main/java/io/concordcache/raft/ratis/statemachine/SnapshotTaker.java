@@ -18,8 +18,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,7 +49,7 @@ final class SnapshotTaker {
     private final SimpleStateMachineStorage storage;
     private final Executor writer;
     private final Runnable taken;
-    private final Supplier<Set<String>> leaseHolders;
+    private final Supplier<Map<String, Long>> leaseHolders;
 
     private final SnapshotSchedule schedule;
     private final SnapshotThrottle throttle;
@@ -68,7 +68,7 @@ final class SnapshotTaker {
     /**
      * Writes on {@code writer} and runs {@code taken} there after each snapshot.
      *
-     * @param leaseHolders supplies the members whose read leases may still be valid, according to the applied entries
+     * @param leaseHolders supplies the remaining milliseconds of the read leases that the applied entries have granted, by holder
      */
     SnapshotTaker(
             MemberSettings settings,
@@ -76,7 +76,7 @@ final class SnapshotTaker {
             SimpleStateMachineStorage storage,
             Executor writer,
             Runnable taken,
-            Supplier<Set<String>> leaseHolders) {
+            Supplier<Map<String, Long>> leaseHolders) {
         this.settings = settings;
         this.storage = storage;
         this.writer = writer;
@@ -195,7 +195,7 @@ final class SnapshotTaker {
     }
 
     private StateView view(CacheMachine machine) {
-        StateView view = machine.view(leaseHolders.get()::contains);
+        StateView view = machine.view(leaseHolders.get());
         throttle.begin(view);
         return view;
     }

@@ -10,6 +10,9 @@ public interface StateMachineListener {
     /** Called when the applied index advances, including for Ratis' own entries. */
     default void advanced() {}
 
+    /** Called when the stable index of a cluster member advances, before the writes up to it are acknowledged. */
+    default void stable(long index) {}
+
     /** Called when this member is the leader and has applied all entries of earlier terms. */
     default void leading() {}
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ChangeHistoryTest {
@@ -34,6 +35,11 @@ class ChangeHistoryTest {
     private record StalledReader(long readIndex) implements ChangeHistory.Reader {
         @Override
         public void wake() {}
+    }
+
+    @BeforeEach
+    void makeAllChangesStable() {
+        history.advanceStable(Long.MAX_VALUE);
     }
 
     private static ChangeCursor at(long index) {

@@ -10,7 +10,6 @@ import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,11 @@ class ClientLeaseManagerTest {
 
     private void open(Duration lease, Runnable afterCheck) {
         leases = new ClientLeaseManager(
-                lease, now -> Long.MAX_VALUE, timer, directory, afterCheck, new BufferPool(MemoryBudget.unshared()));
+                lease,
+                new SoleGrantor(afterCheck),
+                timer,
+                LeaseMarker.in(directory),
+                new BufferPool(MemoryBudget.unshared()));
         leases.opened(5);
     }
 
@@ -53,30 +56,6 @@ class ClientLeaseManagerTest {
         open(Duration.ofMillis(200), () -> await().until(() -> leases.confirmed() == Long.MAX_VALUE));
 
         assertThat(leases.await(6)).succeedsWithin(Duration.ofSeconds(5));
-    }
-
-    /** The test holds the lock of the waiting writes, to pause a thread that began its check before the write was held back. */
-    @Test
-    void aCheckThatBeganBeforeAWriteWasHeldBackDoesNotCompleteIt() throws Exception {
-        open(Duration.ofMinutes(10), () -> {});
-        long silent = grant("silent");
-        long leaving = grant("leaving");
-        Field waiters = ClientLeaseManager.class.getDeclaredField("waiters");
-        waiters.setAccessible(true);
-        Thread check = new Thread(() -> leases.invalidated(leaving, 0, false, caller));
-
-        CompletableFuture<Void> write;
-        synchronized (waiters.get(leases)) {
-            check.start();
-            await().until(() -> check.getState() == Thread.State.BLOCKED);
-            leases.revokeAll();
-            write = leases.await(6);
-        }
-        check.join();
-
-        assertThat(write).isNotDone();
-        leases.invalidated(silent, 0, false, caller);
-        assertThat(write).isCompleted();
     }
 
     @Test

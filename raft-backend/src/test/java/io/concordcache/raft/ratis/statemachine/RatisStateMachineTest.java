@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -37,8 +36,7 @@ class RatisStateMachineTest {
         machine.getLifeCycle().transition(LifeCycle.State.RUNNING);
         ReadLeases leases = machine.leases();
         long now = System.nanoTime();
-        leases.asked(1, now);
-        leases.applied(7, List.of(new Command.RenewLease("m1", 1, 3_600_000)), now);
+        leases.applied(7, List.of(leases.request(3_600_000, now)), now);
         machine.commits().onLeaderCommit(7);
         assertThat(leases.isHeld(now)).isTrue();
         machine.pause();

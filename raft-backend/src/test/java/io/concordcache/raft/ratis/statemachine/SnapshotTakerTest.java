@@ -22,9 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
@@ -93,7 +93,7 @@ class SnapshotTakerTest {
                 storage,
                 toWrite::add,
                 taken,
-                () -> Set.of("m1"));
+                () -> Map.of("m1", 700L));
     }
 
     private static String value(Path snapshot, long cache) throws Exception {
@@ -145,7 +145,7 @@ class SnapshotTakerTest {
         snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
-        assertThat(SnapshotCodec.read(file(1), "concord").state().leases()).containsOnlyKeys("m1");
+        assertThat(SnapshotCodec.read(file(1), "concord").state().leases()).isEqualTo(Map.of("m1", 700L));
     }
 
     /** A partial checksum file would hide all snapshots from Ratis. */
