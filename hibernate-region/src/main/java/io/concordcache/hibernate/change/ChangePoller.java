@@ -12,6 +12,7 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BackgroundTimer;
+import io.concordcache.raft.store.LeaseClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -98,7 +99,7 @@ public final class ChangePoller implements AutoCloseable {
 
     private volatile @Nullable Installation installation;
     private volatile @Nullable String failure;
-    private volatile long polledAtNanos = System.nanoTime();
+    private volatile long polledAtNanos = LeaseClock.nanos();
     private volatile long backlog;
     private volatile Duration largestBound;
     private volatile long nextPurgeNanos = System.nanoTime();
@@ -161,7 +162,7 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private void checkProgress() {
-        ownCommits.removeBefore(System.nanoTime() - maxStaleness.toNanos());
+        ownCommits.removeBefore(LeaseClock.nanos() - maxStaleness.toNanos());
         Installation known = installation;
         if (known != null && !known.hasSharedObjects()) {
             return; // logged with its remedy
@@ -193,7 +194,7 @@ public final class ChangePoller implements AutoCloseable {
 
     /** Returns whether a poll that began after this call has found all tables watched. */
     private boolean pollNow(Duration timeout) {
-        long requested = System.nanoTime();
+        long requested = LeaseClock.nanos();
         return succeeds(
                 timer.submit(() -> {
                     while ((polledAtNanos - requested < 0 || isInstallDue.get()) && !poll()) {
@@ -319,7 +320,7 @@ public final class ChangePoller implements AutoCloseable {
         }
         lastCursor = cursor;
         advanceCursor(connection);
-        long began = System.nanoTime();
+        long began = LeaseClock.nanos();
         PostgresqlChangeTable.Pending pending =
                 changeTable.read(connection, cursor, maxStaleness, rows -> backlog = rows);
         largestBound = pending.cursor().largestBound();
@@ -431,7 +432,7 @@ public final class ChangePoller implements AutoCloseable {
 
     /** Returns the time since the last complete poll began, or since startup. */
     public long lagMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - polledAtNanos);
+        return TimeUnit.NANOSECONDS.toMillis(LeaseClock.nanos() - polledAtNanos);
     }
 
     /** Returns the number of rows that the last poll found pending, up to a million. */

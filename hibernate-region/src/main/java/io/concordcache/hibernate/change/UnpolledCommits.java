@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.change;
 
+import io.concordcache.raft.store.LeaseClock;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +11,7 @@ final class UnpolledCommits {
 
     /** Must follow the commit. */
     void add(Set<Object> changed) {
-        changed.forEach(each -> committedAtNanos.compute(each, (key, earlier) -> System.nanoTime()));
+        changed.forEach(each -> committedAtNanos.compute(each, (key, earlier) -> LeaseClock.nanos()));
     }
 
     boolean contains(Object reader) {

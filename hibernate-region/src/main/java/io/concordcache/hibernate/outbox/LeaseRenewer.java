@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.outbox;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.LeaseClock;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class LeaseRenewer implements OutboxLease.Database {
                     + POOLER;
 
     private final SecureRandom tokens = new SecureRandom();
-    private final OutboxLease lease = new OutboxLease(System::nanoTime, tokens::nextLong);
+    private final OutboxLease lease = new OutboxLease(LeaseClock::nanos, System::nanoTime, tokens::nextLong);
     private final ReservedConnection connection;
     private final LeaseStatements statements;
     private final OutboxTable outbox;

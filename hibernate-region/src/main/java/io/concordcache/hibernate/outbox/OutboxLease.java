@@ -30,6 +30,7 @@ final class OutboxLease {
     /** A token, and a time after it was written. */
     private record Observation(long token, long nanos) {}
 
+    private final LongSupplier leaseTime;
     private final LongSupplier nanoTime;
     private final LongSupplier tokens;
     private volatile long endNanos;
@@ -38,15 +39,20 @@ final class OutboxLease {
     /** Guarded by this. */
     private @Nullable Observation last;
 
-    /** @param tokens never repeats a token of any node */
-    OutboxLease(LongSupplier nanoTime, LongSupplier tokens) {
+    /**
+     * @param leaseTime ends this node's lease
+     * @param nanoTime ends the wait for the leases of all nodes
+     * @param tokens never repeats a token of any node
+     */
+    OutboxLease(LongSupplier leaseTime, LongSupplier nanoTime, LongSupplier tokens) {
+        this.leaseTime = leaseTime;
         this.nanoTime = nanoTime;
         this.tokens = tokens;
-        endNanos = nanoTime.getAsLong();
+        endNanos = leaseTime.getAsLong();
     }
 
     boolean isHeld() {
-        return nanoTime.getAsLong() - endNanos < 0;
+        return leaseTime.getAsLong() - endNanos < 0;
     }
 
     /**
@@ -57,7 +63,7 @@ final class OutboxLease {
         if (needsReplay) {
             database.replayOutbox();
         }
-        long began = nanoTime.getAsLong();
+        long began = leaseTime.getAsLong();
         database.writeToken(tokens.getAsLong());
         needsReplay = !database.isOutboxEmpty();
         if (!needsReplay) {

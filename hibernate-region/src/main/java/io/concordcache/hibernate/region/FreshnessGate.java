@@ -5,6 +5,7 @@ import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.MissReason;
 import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -49,7 +50,7 @@ public final class FreshnessGate {
     }
 
     /**
-     * Records that all changes committed before this {@link System#nanoTime} are invalidated.
+     * Records that all changes committed before this time of the {@link LeaseClock} are invalidated.
      *
      * @param denied the roles and query spaces whose changes may not have been recorded
      */
@@ -140,7 +141,7 @@ public final class FreshnessGate {
     public boolean isFresh(Object reader) {
         Poll poll = lastPoll;
         return poll != null
-                && System.nanoTime() - poll.beganNanos <= maxStalenessNanos
+                && LeaseClock.nanos() - poll.beganNanos <= maxStalenessNanos
                 && (poll.denied.isEmpty() || !poll.denied.contains(reader));
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
@@ -186,7 +187,7 @@ final class TransactionLock {
         if (isHeld()
                 && !escalated.isEmpty()
                 && (lockGeneration != store.generation()
-                        || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastRequestNanos)
+                        || TimeUnit.NANOSECONDS.toMillis(LeaseClock.nanos() - lastRequestNanos)
                                 > timeoutMillis() / RENEWALS_PER_TIMEOUT)) {
             acquireOrProceed(new LockRequest(
                     escalated.stream()
@@ -252,7 +253,7 @@ final class TransactionLock {
                 withEarlyMarks(all.marks()),
                 all.roles(),
                 () -> all.scopeOfUnlock(written));
-        Duration held = Duration.ofNanos(System.nanoTime() - lockedAtNanos);
+        Duration held = Duration.ofNanos(LeaseClock.nanos() - lockedAtNanos);
         boolean hadChecks = hasChecked;
         return mayBeLost()
                 ? () -> store.locks().unlockAndWait(unlock)
@@ -271,7 +272,7 @@ final class TransactionLock {
 
     boolean isHalfExpired() {
         return (lock != null || claim != null)
-                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockedAtNanos) > timeoutMillis() / 2;
+                && TimeUnit.NANOSECONDS.toMillis(LeaseClock.nanos() - lockedAtNanos) > timeoutMillis() / 2;
     }
 
     private long timeoutMillis() {
@@ -384,13 +385,13 @@ final class TransactionLock {
 
     private void markFirstRequest() {
         lockGeneration = store.generation();
-        lockedAtNanos = System.nanoTime();
+        lockedAtNanos = LeaseClock.nanos();
     }
 
     private List<ConflictCheck> acquire(
             LockId id, LockRequest request, @Nullable EarlyLock sent, BooleanSupplier givesUp) {
         long began = System.nanoTime();
-        lastRequestNanos = began;
+        lastRequestNanos = LeaseClock.nanos();
         hasChecked |= !request.checks().isEmpty();
         try {
             return sent != null && sent.satisfies(request, givesUp)

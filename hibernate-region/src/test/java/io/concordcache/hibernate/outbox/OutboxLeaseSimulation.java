@@ -259,8 +259,8 @@ final class OutboxLeaseSimulation {
     private final class Node implements OutboxLease.Database {
         private final long originNanos = Long.MAX_VALUE - random.nextLong(60 * LEASE_NANOS);
         private final long ratePerMille = random.nextBoolean() ? 1_000 : 1_029;
-        private final OutboxLease lease =
-                new OutboxLease(this::nanoTime, () -> canary == Canary.REUSED_TOKEN ? random.nextInt(2) : ++lastId);
+        private final OutboxLease lease = new OutboxLease(
+                this::nanoTime, this::nanoTime, () -> canary == Canary.REUSED_TOKEN ? random.nextInt(2) : ++lastId);
         private long resumesNanos;
         private boolean isCutOff;
         private boolean isRenewing;
