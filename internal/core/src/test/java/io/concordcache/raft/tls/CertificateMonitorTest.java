@@ -7,7 +7,9 @@ import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.CertificateValidity.Kind;
 import io.concordcache.raft.tls.CertificateMonitor.Watched;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -78,6 +80,46 @@ class CertificateMonitorTest {
         try (Tls renewed = Tls.open(settings)) {
             assertThat(expiring(renewed)).isEmpty();
         }
+    }
+
+    @Test
+    void anExpiredCrossSignedCertificateDoesNotHideTheOwnExpiry(@TempDir Path directory) throws IOException {
+        TestCa root = new TestCa("root");
+        TestCa retired = new TestCa("retired", Duration.ofDays(-1));
+        TlsSettings settings = root.write(directory, root.issue("a", Duration.ofDays(2)));
+        extendChain(directory, retired.certify(root, Duration.ofDays(-1)));
+        TestCa.trust(directory, retired, root);
+
+        assertThat(TlsFiles.load(settings).certificates())
+                .extracting(Watched::subject)
+                .containsExactly("CN=a", "CN=root");
+    }
+
+    @Test
+    void theValidPathThatLastsLongestCounts(@TempDir Path directory) throws IOException {
+        TestCa root = new TestCa("root");
+        TestCa retired = new TestCa("retired", Duration.ofDays(300));
+        TestCa intermediate = new TestCa("intermediate");
+        TlsSettings settings = root.write(directory, intermediate.issue("a"));
+        extendChain(directory, root.certify(intermediate, Duration.ofDays(2)));
+        extendChain(directory, retired.certify(root, Duration.ofDays(1)));
+        TestCa.trust(directory, retired, root);
+
+        assertThat(TlsFiles.load(settings).certificates())
+                .extracting(Watched::subject)
+                .containsExactly("CN=intermediate", "CN=root");
+
+        TestCa.trust(directory, retired);
+        assertThat(TlsFiles.load(settings).certificates())
+                .extracting(Watched::subject)
+                .containsExactly("CN=root", "CN=retired");
+    }
+
+    private static void extendChain(Path directory, byte[] certificate) throws IOException {
+        Files.writeString(
+                directory.resolve("certificate.pem"),
+                TestCa.pem("CERTIFICATE", certificate),
+                StandardOpenOption.APPEND);
     }
 
     private static List<Kind> expiring(Tls tls) {

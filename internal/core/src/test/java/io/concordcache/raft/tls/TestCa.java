@@ -54,6 +54,11 @@ public final class TestCa {
                         .collect(Collectors.joining()));
     }
 
+    /** Returns a certificate for the name and key of another authority, as an intermediate or a cross-signed one. */
+    public byte[] certify(TestCa other, Duration valid) {
+        return certificate(other.name, keys, other.keys.getPublic().getEncoded(), valid, true);
+    }
+
     /** A certificate with its key. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Issued(byte[] certificate, PrivateKey key) {}
