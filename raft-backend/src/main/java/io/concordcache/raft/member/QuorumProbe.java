@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,8 +40,13 @@ final class QuorumProbe implements CircuitBreaker.Probe {
 
     @Override
     public String failure() {
-        String problem = latest.get().statusReporter.problem();
-        return "this member cannot reach a majority of the members, or cannot catch up with them"
+        MemberComponents member = latest.get();
+        String problem = member.statusReporter.problem();
+        boolean isOnlyVoter =
+                member.cluster != null && member.replica.membership().voters().equals(List.of(member.cluster.self()));
+        return (isOnlyVoter
+                        ? "this member is the only voter, but does not serve"
+                        : "this member cannot reach a majority of the members, or cannot catch up with them")
                 + (problem == null ? "" : "; " + problem);
     }
 

@@ -11,6 +11,8 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
@@ -140,7 +142,7 @@ class OutageIT {
                         client::caches,
                         () -> client.get(1, KEY, ReadLevel.EVENTUAL),
                         () -> client.subscribe(1, change -> {}));
-                assertThat(Health.of(client).lastError()).contains("does not respond");
+                assertThat(Health.of(client).lastError()).contains("is unreachable");
 
                 var unused = cluster.startMember(cluster.members().get(0));
 
@@ -162,6 +164,31 @@ class OutageIT {
             assertThatThrownBy(() -> client("concord", cluster.members(), Duration.ofMillis(1500), false))
                     .hasMessageContaining("no quorum: ")
                     .hasMessageNotContaining("does not respond");
+        }
+    }
+
+    @Test
+    void theOutageOfASoleServerIsNotBlamedOnAQuorum() throws Exception {
+        Duration timeout = Duration.ofMillis(500);
+        try (LocalCluster cluster = LocalCluster.start(1);
+                ClientStore running = client("concord", cluster.members(), Duration.ofSeconds(2), true);
+                LogLines log = new LogLines(Log.STORES.getName())) {
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> running.caches().isEmpty());
+            cluster.stop("m1");
+            String unreachable = "the server " + cluster.members().get(0) + " is unreachable";
+
+            try (ClientStore starting = client("concord", cluster.members(), timeout, true)) {
+                for (ClientStore client : List.of(starting, running)) {
+                    assertThatThrownBy(client::caches).hasMessageContaining(unreachable);
+                    await().atMost(PATIENCE).until(() -> client.outage() != null);
+                    assertThat(client.outage()).contains(unreachable).doesNotContain("quorum");
+                }
+            }
+            assertThat(log.warnings())
+                    .anyMatch(warning -> warning.contains(unreachable))
+                    .noneMatch(warning -> warning.contains("quorum"));
         }
     }
 }

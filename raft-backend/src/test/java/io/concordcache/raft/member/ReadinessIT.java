@@ -88,7 +88,7 @@ class ReadinessIT {
                 Health health = Health.of(client);
 
                 assertThat(health.healthy()).isFalse();
-                assertThat(health.lastError()).contains("does not respond");
+                assertThat(health.lastError()).containsAnyOf("is unreachable", "does not respond");
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.link.NotSentException;
+import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Response;
 import java.util.List;
@@ -21,6 +23,19 @@ final class QuorumDiagnosis {
             return "no quorum: " + here.member() + " responds, but of "
                     + here.members().size() + " voters, " + silent + " do not" + report;
         }
-        return here.leader() == null ? "no quorum: " + here.member() + " responds, but knows no leader" + report : null;
+        if (here.leader() != null) {
+            return null;
+        }
+        return here.members().equals(List.of(here.member()))
+                ? "the server " + here.member() + " responds, but does not serve" + report
+                : "no quorum: " + here.member() + " responds, but knows no leader" + report;
+    }
+
+    /** Describes a member that has not responded, which says nothing about a quorum. */
+    static String noResponse(Member member, @Nullable Throwable cause) {
+        boolean isUnreachable = cause instanceof NotSentException && !RefusedLinkException.isCauseOf(cause);
+        String why = cause == null ? null : cause.getMessage();
+        return "the server " + member + (isUnreachable ? " is unreachable" : " does not respond")
+                + (why == null ? "" : " (" + why + ")");
     }
 }

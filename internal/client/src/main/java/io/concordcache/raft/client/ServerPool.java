@@ -567,7 +567,7 @@ final class ServerPool {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
                 refused = RefusedLinkException.isCauseOf(cause) ? refused + 1 : 0;
                 String noQuorum = refused == 0 ? missingQuorum() : null;
-                String why = noQuorum != null ? noQuorum : asked + " does not respond (" + cause.getMessage() + ")";
+                String why = noQuorum != null ? noQuorum : QuorumDiagnosis.noResponse(asked, cause);
                 last = new StoreUnavailableException("not done: " + why, cause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -78,8 +78,7 @@ final class ServerProbe implements CircuitBreaker.Probe {
     /** A rejection counts as a success: calls receive it just as fast, and it is more informative. */
     private void completed(Member member, @Nullable Response response, @Nullable Throwable failure) {
         if (failure != null) {
-            failures.put(
-                    member, member + " does not respond (" + Causes.of(failure).getMessage() + ")");
+            failures.put(member, QuorumDiagnosis.noResponse(member, Causes.of(failure)));
         } else if (response != null
                 && ResponseMapper.toException(response) instanceof StoreUnavailableException unavailable) {
             failures.put(member, member + " responds: " + unavailable.getMessage());
@@ -96,7 +95,7 @@ final class ServerProbe implements CircuitBreaker.Probe {
             return noQuorum;
         }
         return servers.known().stream()
-                .map(member -> failures.getOrDefault(member, member + " does not respond"))
+                .map(member -> failures.getOrDefault(member, QuorumDiagnosis.noResponse(member, null)))
                 .collect(Collectors.joining("; "));
     }
 }

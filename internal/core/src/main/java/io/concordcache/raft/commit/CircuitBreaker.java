@@ -187,8 +187,8 @@ public final class CircuitBreaker implements AutoCloseable {
 
     private void failed(String failure) {
         boolean isNew = outage == null;
-        String why = "no quorum has responded for more than " + timeout.toMillis()
-                + " ms, so calls fail at once until one does: " + failure;
+        String why = "the outage has lasted more than " + timeout.toMillis()
+                + " ms, so calls fail at once until it ends: " + failure;
         outage = why;
         if (isNew) {
             LOG.warn("{} is unavailable: {}", subject, why);
