@@ -50,6 +50,9 @@ final class LogApplier {
     /** The failure that stopped the applier; null while it runs. */
     private volatile @Nullable Throwable failure;
 
+    /** Whether the state was released. That is no failure: Ratis' updater may still have to reach the end of a closing server's log. */
+    private volatile boolean halted;
+
     /**
      * Creates an applier for this log and state machine.
      *
@@ -105,14 +108,14 @@ final class LogApplier {
     }
 
     private boolean isBehind() {
-        return failure == null && applied.get() < log.getLastCommittedIndex();
+        return failure == null && !halted && applied.get() < log.getLastCommittedIndex();
     }
 
     /** Returns null if the next entry is left to Ratis. */
     private @Nullable Runnable applyNext() {
         long committed = log.getLastCommittedIndex();
         long next = applied.get() + 1;
-        if (next > committed || failure != null) {
+        if (next > committed || failure != null || halted) {
             return LogApplier::nothing;
         }
         if (next <= log.installedIndex()) {
@@ -153,6 +156,9 @@ final class LogApplier {
             if (before != null) {
                 throw new IllegalStateException("an earlier entry could not be applied", before);
             }
+            if (halted) {
+                return;
+            }
             if (entry.getIndex() > applied.get()) {
                 after = apply(entry);
             }
@@ -168,6 +174,9 @@ final class LogApplier {
         long processed;
         applying.lock();
         try {
+            if (halted) {
+                return;
+            }
             work.run();
             processed = applied.get(); // after the unlock, other threads apply entries that the updater has not seen
         } finally {
@@ -176,9 +185,9 @@ final class LogApplier {
         followed(processed);
     }
 
-    /** Stops applying. Returns false if another thread is still applying after a few seconds. */
-    boolean halt(Throwable why) {
-        failure = why;
+    /** Stops applying, and skips all further entries. Returns false if another thread is still applying after a few seconds. */
+    boolean halt() {
+        halted = true;
         try {
             if (!applying.tryLock(HALT_SECONDS, TimeUnit.SECONDS)) {
                 return false;

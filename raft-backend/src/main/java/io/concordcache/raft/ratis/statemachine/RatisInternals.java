@@ -157,14 +157,26 @@ public final class RatisInternals {
      *
      * @throws StartException if this is another version of Ratis
      */
-    void closeOutsideServerLock() {
+    void guardClose() {
         try {
             Field lifeCycle = field(server.getClass(), "lifeCycle");
             Field current = field(LifeCycle.class, "current");
-            LifeCycle replacement = new ServerLifeCycle(server);
+            LifeCycle replacement = new ServerLifeCycle(server, this::stopFailedUpdater);
             current.set(replacement, get(current, get(lifeCycle, server)));
             lifeCycle.set(server, replacement);
         } catch (ReflectiveOperationException | RuntimeException e) {
+            throw otherVersion(e);
+        }
+    }
+
+    /** If called by Ratis' updater, which closes its server only after a failure, ends the updater's loop. */
+    private void stopFailedUpdater() {
+        try {
+            MemoizedSupplier<?> updater = (MemoizedSupplier<?>) getPath(state, "stateMachineUpdater");
+            if (updater.isInitialized() && Thread.currentThread().equals(getPath(updater.get(), "updater"))) {
+                call(method(updater.get(), "stop"));
+            }
+        } catch (ReflectiveOperationException e) {
             throw otherVersion(e);
         }
     }

@@ -182,8 +182,8 @@ public final class RatisStateMachine extends BaseStateMachine {
                     server.properties(),
                     operationTimeout,
                     () -> state().footprint().entries()));
-            internals.closeOutsideServerLock();
         }
+        internals.guardClose();
         MemberLog log =
                 new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
         ServerComponents started = new ServerComponents(
@@ -247,7 +247,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Stops applying and frees the entries. Call once reads are refused. */
     public void release() {
         ServerComponents started = components;
-        if (started == null || started.applier().halt(new IllegalStateException("the state was released"))) {
+        if (started == null || started.applier().halt()) {
             machine.release();
         }
     }

@@ -11,18 +11,25 @@ import org.apache.ratis.util.function.CheckedRunnable;
 import org.slf4j.Logger;
 
 /**
- * Keeps a Ratis server from closing under its own lock, as a leader does after it has removed itself
+ * Prevents two hangs of a closing Ratis server. Thread-safe.
+ *
+ * <p>It keeps the server from closing under its own lock, as a leader does after it has removed itself
  * ({@code LeaderStateImpl.checkAndUpdateConfiguration}). The close waits for threads that may be waiting for that lock, such as
- * those that send a snapshot or handle a membership change, so it would deadlock. Thread-safe.
+ * those that send a snapshot or handle a membership change, so it would deadlock.
+ *
+ * <p>It also stops an updater that fails while another thread closes the server. The updater leaves that to its own call of
+ * {@code close}, which then does nothing, so it would spin forever while the other thread joins it ({@code StateMachineUpdater.run}).
  */
 final class ServerLifeCycle extends LifeCycle {
     private static final Logger LOG = Log.of(ServerLifeCycle.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final RaftServer.Division server;
+    private final Runnable stopFailedUpdater;
 
-    ServerLifeCycle(RaftServer.Division server) {
+    ServerLifeCycle(RaftServer.Division server, Runnable stopFailedUpdater) {
         super(server.getId());
+        this.stopFailedUpdater = stopFailedUpdater;
         this.server = server;
     }
 
@@ -33,7 +40,11 @@ final class ServerLifeCycle extends LifeCycle {
     @Override
     public <T extends Throwable> State checkStateAndClose(CheckedRunnable<T> close) throws T {
         if (!Thread.holdsLock(server)) {
-            return super.checkStateAndClose(close);
+            State state = super.checkStateAndClose(close);
+            if (state == State.CLOSING) {
+                stopFailedUpdater.run();
+            }
+            return state;
         }
         Thread closer = StoreThreads.daemon("concord-close").newThread(() -> closeAndLogFailure(close));
         closer.start();

@@ -150,8 +150,10 @@ class LogApplierTest {
     void appliesNothingAfterAHalt() {
         append(0, 3);
         var unused = log.updateCommitIndex(3, 1, false);
-        assertThat(applier.halt(new IllegalStateException("released"))).isTrue();
+        assertThat(applier.halt()).isTrue();
         applier.advance();
+        applier.follow(entry(0));
+        applier.exclusively(() -> done.add(1L));
         assertThat(done).isEmpty();
     }
 
