@@ -24,10 +24,13 @@ import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.tls.FileChangeDetector;
 import io.concordcache.raft.tls.PeerCertificate;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -86,6 +89,9 @@ public final class AdminServer implements AutoCloseable {
     private final ThreadPoolExecutor executor;
     private final @Nullable Tls tls;
     private final @Nullable AccessFileWatcher access;
+    /** Whether a certificate is the only credential that there is, and the member's own port requires one. */
+    private final boolean needsCertificate;
+
     private final @Nullable ScheduledExecutorService accessTimer;
     private final RateLimitedLogger refusals =
             new RateLimitedLogger(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
@@ -95,13 +101,14 @@ public final class AdminServer implements AutoCloseable {
     private final List<Route> routes = new ArrayList<>();
 
     /**
-     * Opens the port.
+     * Opens the port. If the member's own port needs credentials, so does this one: see {@link AdminSettings}.
      *
      * @param store the member's store; closing the port does not close it
      * @throws StartException if the port is in use, or a TLS or access file is invalid
      */
     public static AdminServer start(CacheStore store, AdminSettings settings) {
-        AccessFileWatcher access = settings.accessFile() == null ? null : AccessFileWatcher.open(settings.accessFile());
+        Path accessFile = settings.accessFile() == null ? securityOf(store).accessFile() : settings.accessFile();
+        AccessFileWatcher access = accessFile == null ? null : AccessFileWatcher.open(accessFile);
         Tls tls = settings.tls() == null ? null : Tls.openForAdminPort(settings.tls());
         try {
             return new AdminServer(store, settings, access, tls);
@@ -117,10 +124,25 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
+    private static SecuritySettings securityOf(CacheStore store) {
+        try {
+            return store.admin() instanceof SecuritySettings.Source member
+                    ? member.security()
+                    : SecuritySettings.LOOPBACK;
+        } catch (RequestRejectedException e) {
+            if (e.reason() != RequestRejectedException.Reason.NO_CLUSTER) {
+                throw e;
+            }
+            return SecuritySettings.LOOPBACK;
+        }
+    }
+
     private AdminServer(CacheStore store, AdminSettings settings, @Nullable AccessFileWatcher access, @Nullable Tls tls)
             throws IOException {
         this.tls = tls;
         this.access = access;
+        TlsSettings memberTls = securityOf(store).tls();
+        this.needsCertificate = access == null && memberTls != null && memberTls.demandClientCertificate();
         this.maxBody = settings.maxBody();
         this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
         server = tls == null ? HttpServer.create(settings.address(), 0) : createHttpsServer(settings.address(), tls);
@@ -232,7 +254,9 @@ public final class AdminServer implements AutoCloseable {
                 allowed.add(route.method());
             }
         }
-        require(exchange, caller(exchange), Needs::anyRole); // only authorized callers may learn which routes exist
+        CallerPermissions caller = caller(exchange); // only authorized callers may learn which routes exist
+        requireCertificate(exchange, caller);
+        require(exchange, caller, Needs::anyRole);
         throw allowed.isEmpty()
                 ? ProblemException.notFound("no such route; see /openapi.json")
                 : ProblemException.methodNotAllowed(String.join(", ", allowed));
@@ -242,6 +266,9 @@ public final class AdminServer implements AutoCloseable {
             HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory)
             throws IOException {
         CallerPermissions caller = caller(exchange);
+        if (route.permission() != RoutePermission.NONE && !route.path().equals(MetricsRoutes.PATH)) {
+            requireCertificate(exchange, caller);
+        }
         require(exchange, caller, needs -> route.permission().addTo(needs, parts.get("cache")));
         HttpRequest request = null;
         String result = "failed";
@@ -258,6 +285,18 @@ public final class AdminServer implements AutoCloseable {
                 String note = request == null ? "" : " " + request.note();
                 AuditLog.log(caller.name(), remoteAddress(exchange), (requestLine(exchange) + note).strip(), result);
             }
+        }
+    }
+
+    /** Responds with 403, because 401 would ask for a token, which cannot help. */
+    private void requireCertificate(HttpExchange exchange, CallerPermissions caller) {
+        if (needsCertificate && !caller.hasCertificate()) {
+            throw refused(
+                    exchange,
+                    ProblemException.of(
+                            403,
+                            "certificate-required",
+                            "this member requires a client certificate; present one over HTTPS, or set access.file and use a token"));
         }
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param address where to listen; port 0 picks a free port
  * @param tls the TLS settings, or null for plain HTTP. Callers may present a certificate instead of a token; the
  *     settings say whether one is required
- * @param accessFile the file that grants roles, or null to allow every caller everything
+ * @param accessFile the file that grants roles, or null for the member's own. If neither exists, every caller may do
+ *     everything; but if the member requires client certificates, a caller needs one too, except for health and metrics
  * @param maxBody the largest request body in bytes (default 16 MiB); each of 32 concurrent requests may use that much
  *     memory
  */

@@ -6,6 +6,7 @@ import io.concordcache.raft.access.Grants.Grant;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.tls.PeerCertificate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,14 @@ record CallerPermissions(CallerIdentity identity, @Nullable Grants grants) {
 
     /** Returns the caller's name for the audit log. */
     String name() {
-        return grants == null ? "anybody" : grants.name(identity);
+        if (grants != null) {
+            return grants.name(identity);
+        }
+        return hasCertificate() ? identity.peer().toString() : "anybody";
+    }
+
+    boolean hasCertificate() {
+        return !identity.peer().equals(PeerCertificate.NOBODY);
     }
 
     /**

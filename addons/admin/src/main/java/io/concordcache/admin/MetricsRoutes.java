@@ -12,6 +12,8 @@ import java.util.List;
 
 /** The Prometheus endpoint, with the meters of the store and of this JVM. */
 final class MetricsRoutes implements AutoCloseable {
+    static final String PATH = "/metrics";
+
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -29,7 +31,7 @@ final class MetricsRoutes implements AutoCloseable {
     }
 
     List<Route> routes() {
-        return List.of(Route.any("/metrics", this::scrape));
+        return List.of(Route.any(PATH, this::scrape));
     }
 
     private AdminResponse scrape(HttpRequest request) {

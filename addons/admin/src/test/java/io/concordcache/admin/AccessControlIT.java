@@ -13,10 +13,14 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
@@ -445,6 +449,65 @@ class AccessControlIT {
             assertThat(with(server, app, "GET", orders).status()).isEqualTo(200);
             assertThatThrownBy(() -> with(server, bare(own), "GET", users, token))
                     .isInstanceOf(IOException.class);
+        }
+    }
+
+    private MemberStore startMember(SecuritySettings security) {
+        List<Member> members = LocalCluster.freeMembers(1);
+        MemberStore store = MemberStore.start(MemberSettings.memory()
+                .with(new ClusterSettings(members.get(0), members, false))
+                .with(security));
+        makeCaches(store);
+        return store;
+    }
+
+    @Test
+    void aMemberPortThatNeedsACertificateMakesTheAdminPortNeedOne() throws Exception {
+        TestCa authority = new TestCa("authority");
+        TlsSettings own = authority.write(directory.resolve("mutual"), authority.issue("m1", "127.0.0.1"));
+        TlsSettings ops = authority.write(directory.resolve("ops"), authority.issue("ops"));
+        try (MemberStore store = startMember(SecuritySettings.of(own));
+                AdminServer server =
+                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), optional(own), null));
+                AdminServer plain =
+                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), null, null))) {
+            for (AdminServer port : List.of(server, plain)) {
+                for (String call : List.of("GET v1/caches/orders/entries", "DELETE v1/caches/orders", "GET v1/none")) {
+                    String[] words = call.split(" ", -1);
+                    assertProblem(
+                            with(port, bare(own), words[0], words[1], "Authorization", "Bearer any"),
+                            403,
+                            "certificate-required");
+                }
+                for (String open : List.of("health/live", "health/ready", "metrics")) {
+                    assertThat(with(port, bare(own), "GET", open).status()).isEqualTo(200);
+                }
+            }
+            assertThat(with(server, ops, "DELETE", "v1/caches/orders").status()).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void theAccessFileOfTheMemberAppliesToAnAdminPortWithoutOne() throws Exception {
+        TestCa authority = new TestCa("authority");
+        TlsSettings own = optional(authority.write(directory.resolve("roles"), authority.issue("m1", "127.0.0.1")));
+        String[] token = {"Authorization", "Bearer " + AdminPortFixture.READER};
+        try (MemberStore store = startMember(SecuritySettings.of(own).withAccess(directory.resolve("access")));
+                AdminServer server =
+                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), own, null))) {
+            assertProblem(with(server, bare(own), "DELETE", "v1/caches/orders"), 401, "unauthenticated");
+            assertThat(with(server, bare(own), "GET", "v1/me", token).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aMemberPortThatNeedsNoCredentialsLeavesTheAdminPortOpen() throws Exception {
+        TestCa authority = new TestCa("authority");
+        TlsSettings own = optional(authority.write(directory.resolve("open"), authority.issue("m1", "127.0.0.1")));
+        try (MemberStore store = startMember(SecuritySettings.of(own));
+                AdminServer server =
+                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), own, null))) {
+            assertThat(with(server, bare(own), "GET", "v1/caches").status()).isEqualTo(200);
         }
     }
 

@@ -168,7 +168,9 @@ final class SecuritySettingTable {
                     "admin-client-certificate",
                     SettingType.choiceOf("word", "required", "optional"),
                     "optional",
-                    "Whether callers of the admin port, including health probes, must present a certificate.")
+                    "Whether all callers of the admin port, including health probes, must present a certificate. With"
+                            + " `optional`, API calls still need a role in `access.file`. Without that file, they need a"
+                            + " certificate if `tls.client-certificate` is `required`.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(

@@ -17,6 +17,11 @@ public record SecuritySettings(
         boolean plaintextAllowed,
         @Nullable Path accessFile,
         Limits limits) {
+    /** Implemented by the {@code ClusterAdmin} of a member that has a port. */
+    public interface Source {
+        SecuritySettings security();
+    }
+
     /** No TLS, and therefore loopback addresses only. */
     public static final SecuritySettings LOOPBACK = new SecuritySettings(null, false, null, Limits.DEFAULT);
 

@@ -29,6 +29,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -52,7 +53,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Administers the cluster from this member, for local and remote callers. Thread-safe. */
 public final class MemberAdmin
-        implements ClusterAdmin, ConcordRelease.Source, MemberUsage.Source, MemberDiagnostics.Source {
+        implements ClusterAdmin,
+                ConcordRelease.Source,
+                MemberUsage.Source,
+                MemberDiagnostics.Source,
+                SecuritySettings.Source {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
@@ -110,6 +115,11 @@ public final class MemberAdmin
         this.snapshots = snapshots;
         this.recovery = new QuorumRecovery(supervisor, monitor, channels);
         this.usage = new UsageCollector((member, request) -> channels.call(member, request, QUERY_TIMEOUT));
+    }
+
+    @Override
+    public SecuritySettings security() {
+        return settings.security();
     }
 
     @Override
