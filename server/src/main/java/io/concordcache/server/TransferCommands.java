@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -58,7 +59,7 @@ final class TransferCommands {
         @Override
         void run(RoutingStore store, CacheInfo cache) {
             try {
-                Files.createFile(file);
+                Files.createFile(file, PrivateFiles.fileAttributes(file));
                 print("cache", cacheName, "exported", writeOrDelete(store, cache.id()));
             } catch (FileAlreadyExistsException e) {
                 throw new IllegalArgumentException(file + " already exists; choose another name or remove it", e);

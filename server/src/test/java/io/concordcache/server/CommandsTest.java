@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.member.FreePorts;
@@ -21,6 +22,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -288,6 +290,9 @@ class CommandsTest {
         assertThat(run("put from a 1")).isZero();
         assertThat(run("put from 7 x --key-type long --ttl 1h")).isZero();
         assertThat(run("export from " + file)).isZero();
+        if (DurableFiles.isPosix(file)) {
+            assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
         assertThat(Files.readAllLines(file))
                 .anyMatch("{\"key\":\"a\",\"value\":\"1\"}"::equals)
                 .anyMatch(line -> line.startsWith("{\"key\":{\"long\":7},\"value\":\"x\",\"ttl-ms\":3"))

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +247,26 @@ class StartScriptTest {
         run();
         awaitArchives(home.resolve("cache"), count);
         await().until(() -> wanted() == 0); // the script removes the marker last
+    }
+
+    @Test
+    void onlyItsOwnOldArchivesAreDeleted() throws Exception {
+        makeArchive(1);
+        Path cache = home.resolve("cache");
+        Path own = archives(cache).get(0);
+        Path other = Files.createFile(cache.resolve("shop.jsa"));
+        Path below =
+                Files.createFile(Files.createDirectory(cache.resolve("kept")).resolve(own.getFileName()));
+        for (Path file : List.of(own, other, below)) {
+            Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofDays(40))));
+        }
+        Files.writeString(jdk.resolve("lib/modules"), "17.0.1");
+
+        runFirst();
+        run();
+
+        await().until(() -> Files.notExists(own));
+        assertThat(List.of(other, below)).allMatch(Files::exists);
     }
 
     @Test

@@ -135,7 +135,8 @@ class BackupIT {
                 transfers.join();
             }
             try (Stream<Path> left = Files.walk(cluster.directory("m1"))) {
-                assertThat(left.map(path -> path.getFileName().toString())).noneMatch(name -> name.startsWith("copy-"));
+                assertThat(left.map(path -> path.getFileName().toString()))
+                        .noneMatch(name -> name.startsWith("concord.scratch-"));
             }
         }
     }
@@ -252,15 +253,17 @@ class BackupIT {
     void aBackupIsNotWrittenThroughLinks() throws Exception {
         Path others = Files.writeString(temporary.resolve("others"), "not ours");
         Path nowhere = temporary.resolve("nowhere");
-        Files.createSymbolicLink(temporary.resolve("all.concord.gz.part"), others);
+        Path part = Files.createSymbolicLink(temporary.resolve("all.concord.gz.part"), others);
         Files.createSymbolicLink(file(), nowhere);
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long unused = fill(store);
+            assertThatThrownBy(() -> Backup.take(store, file(), bytes -> {})).hasMessageContaining("already exists");
+            Files.delete(file());
             Backup.Contents contents = Backup.take(store, file(), bytes -> {});
             assertThat(Backup.check(file())).isEqualTo(contents);
         }
         assertThat(others).hasContent("not ours");
-        assertThat(directory(temporary)).containsExactlyInAnyOrder(others, file());
+        assertThat(directory(temporary)).containsExactlyInAnyOrder(others, part, file());
     }
 
     /** gzip ignores a few bits, such as the padding of its last byte before the checksum. */

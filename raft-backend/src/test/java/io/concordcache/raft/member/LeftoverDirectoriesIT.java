@@ -14,8 +14,8 @@ import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,18 +45,42 @@ class LeftoverDirectoriesIT {
         StoreDirectory.temporary(true, 0).close();
     }
 
+    private Path markAsTemporary() throws IOException {
+        return Files.createFile(directory.resolve(directory.getFileName() + ".temporary"));
+    }
+
     @Test
-    void aDurableDirectoryWithASimilarNameStays() throws IOException {
-        Path durable = PARENT.resolve("concord-memory-test-" + UUID.randomUUID());
-        try {
-            StoreDirectory.open(durable).close();
+    void aDurableDirectoryWithTheNameOfATemporaryOneStays() throws IOException {
+        StoreDirectory.open(directory).close();
 
-            startAStore();
+        startAStore();
 
-            assertThat(durable.resolve(LOCK)).exists();
-        } finally {
-            Directories.delete(durable);
+        assertThat(directory.resolve(LOCK)).exists();
+    }
+
+    @Test
+    void aLeftoverThatADurableStoreHasTakenOverStays() throws IOException {
+        Path marker = markAsTemporary();
+        StoreDirectory.open(directory).close();
+
+        startAStore();
+
+        assertThat(marker).doesNotExist();
+        assertThat(directory.resolve(LOCK)).exists();
+    }
+
+    @Test
+    void aCopyOfATemporaryDirectoryStays() throws IOException {
+        try (StoreDirectory original = StoreDirectory.temporary(true, 0);
+                Stream<Path> files = Files.list(original.path())) {
+            for (Path file : files.toList()) {
+                Files.createFile(directory.resolve(file.getFileName()));
+            }
         }
+
+        startAStore();
+
+        assertThat(directory.resolve(LOCK)).exists();
     }
 
     @Test
@@ -66,6 +90,7 @@ class LeftoverDirectoriesIT {
         Files.setOwner(
                 directory,
                 directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        markAsTemporary();
         Path lock = Files.writeString(directory.resolve(LOCK), "another user's");
 
         startAStore();
@@ -78,6 +103,7 @@ class LeftoverDirectoriesIT {
     void theRemovalWritesNothing() throws IOException {
         Path content = Files.writeString(Files.createTempFile(PARENT, "lock-content", null), "a killed process");
         try {
+            markAsTemporary();
             Files.createLink(directory.resolve(LOCK), content);
 
             startAStore();
@@ -90,10 +116,11 @@ class LeftoverDirectoriesIT {
         }
     }
 
-    /** Without its lock file, a half-deleted directory would never count as a leftover again. */
+    /** Without its marker and its lock file, a half-deleted directory would never count as a leftover again. */
     @Test
-    void theLockFileIsDeletedLast() throws Exception {
+    void theMarkerAndTheLockFileAreDeletedLast() throws Exception {
         int files = 100;
+        String marker = markAsTemporary().getFileName().toString();
         List<String> deleted = new ArrayList<>();
         try (WatchService watcher = directory.getFileSystem().newWatchService()) {
             directory.register(watcher, StandardWatchEventKinds.ENTRY_DELETE);
@@ -104,7 +131,7 @@ class LeftoverDirectoriesIT {
 
             startAStore();
 
-            while (deleted.size() <= files) {
+            while (deleted.size() < files + 2) {
                 WatchKey key = watcher.poll(30, TimeUnit.SECONDS);
                 assertThat(key).as("a deletion after %s", deleted).isNotNull();
                 key.pollEvents().forEach(event -> deleted.add(String.valueOf(event.context())));
@@ -114,6 +141,6 @@ class LeftoverDirectoriesIT {
                 }
             }
         }
-        assertThat(deleted).hasSize(files + 1).endsWith(LOCK);
+        assertThat(deleted).hasSize(files + 2).endsWith(marker, LOCK);
     }
 }

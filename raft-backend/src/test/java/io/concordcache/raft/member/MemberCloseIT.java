@@ -81,11 +81,12 @@ class MemberCloseIT {
 
     @Test
     void aFailedOpenDoesNotLeakTheLock() throws IOException {
-        Path obstacle = Files.createDirectories(directory.resolve("copy-1.tmp/file"));
-        assertThatThrownBy(() -> StoreDirectory.open(directory)).isInstanceOf(StartException.class);
+        Path data = directory.resolve("concord-memory-1");
+        Path obstacle = Files.createDirectories(data.resolve("concord-memory-1.temporary/file"));
+        assertThatThrownBy(() -> StoreDirectory.open(data)).isInstanceOf(StartException.class);
         Files.delete(obstacle);
 
-        StoreDirectory.open(directory).close();
+        StoreDirectory.open(data).close();
     }
 
     @Test

@@ -71,7 +71,7 @@ class ReadOnlyRootIT {
         String fillAllBlocksAndInodes = """
                 leftover=/dev/shm/concord-memory-1234567890123456789
                 mkdir $leftover
-                touch $leftover/concord.lock
+                touch $leftover/concord.lock $leftover/${leftover##*/}.temporary
                 cat /dev/zero >$leftover/snapshot 2>/dev/null || true
                 for i in $(seq 100); do touch $leftover/log_$i 2>/dev/null || true; done
                 """;

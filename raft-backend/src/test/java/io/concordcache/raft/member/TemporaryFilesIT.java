@@ -44,7 +44,12 @@ class TemporaryFilesIT extends FilesFixture {
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(() -> {
-                    for (String name : List.of("concord.lock", "raft-meta", "log_", "snapshot.")) {
+                    for (String name : List.of(
+                            "concord.lock",
+                            directoryOf(store).getFileName() + ".temporary",
+                            "raft-meta",
+                            "log_",
+                            "snapshot.")) {
                         assertThat(files(directoryOf(store), name)).as(name).isNotEmpty();
                     }
                     assertFilled(store, entries);
@@ -72,6 +77,7 @@ class TemporaryFilesIT extends FilesFixture {
             Files.createSymbolicLink(directory.path(), temporary);
             directory.checkFiles();
             assertThat(temporary).isEmptyDirectory();
+            Files.delete(directory.path());
         }
     }
 
@@ -85,6 +91,7 @@ class TemporaryFilesIT extends FilesFixture {
             StoreDirectory.temporary(true, 0).close();
 
             assertThat(foreign).hasContent("another store's");
+            Files.delete(linked.path());
         }
     }
 

@@ -23,10 +23,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -97,11 +98,12 @@ public final class Backup {
      * @throws StoreException if the store cannot be read
      */
     public static Contents take(CacheStore store, Path file, LongConsumer progress) {
-        if (Files.exists(file)) {
-            throw new BackupException(file + " already exists; choose another name or remove it", null);
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw alreadyExists(file);
         }
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        Path merged = file.resolveSibling(file.getFileName() + ".merged.part");
+        String unique = "concord-backup-" + UUID.randomUUID();
+        Path part = file.resolveSibling(unique + ".part");
+        Path merged = file.resolveSibling(unique + ".merged.part");
         try {
             write(part, progress, store::copyTo);
             Summary summary = new Summary();
@@ -122,6 +124,10 @@ public final class Backup {
         }
     }
 
+    private static BackupException alreadyExists(Path file) {
+        return new BackupException(file + " already exists; choose another name or remove it", null);
+    }
+
     private static void merge(CacheStore store, Path home, SnapshotCodec.Origin origin, OutputStream out)
             throws IOException {
         // The codec writes record by record, which would call the compressor twice for each.
@@ -139,7 +145,6 @@ public final class Backup {
     }
 
     private static void write(Path part, LongConsumer progress, SnapshotWriter snapshot) throws IOException {
-        Files.deleteIfExists(part); // removes a symbolic link, not its target
         try (FileChannel channel = FileChannel.open(
                 part,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
@@ -155,9 +160,9 @@ public final class Backup {
 
     private static void move(Path part, Path file) throws IOException {
         try {
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (AtomicMoveNotSupportedException e) {
-            Files.move(part, file);
+            Files.move(part, file); // a rename too, but ATOMIC_MOVE would replace an existing file
+        } catch (FileAlreadyExistsException e) {
+            throw alreadyExists(file);
         }
         DurableFiles.syncParent(file);
     }

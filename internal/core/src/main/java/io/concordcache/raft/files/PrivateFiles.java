@@ -25,6 +25,15 @@ public final class PrivateFiles {
         return attributes(file, FILE_MODE);
     }
 
+    /** Creates an empty file with mode 0600, unless it exists. */
+    public static Path createIfMissing(Path file) throws IOException {
+        try {
+            return Files.createFile(file, fileAttributes(file));
+        } catch (FileAlreadyExistsException e) {
+            return file;
+        }
+    }
+
     private static FileAttribute<?>[] attributes(Path path, String mode) {
         return DurableFiles.isPosix(path)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
@@ -59,12 +68,13 @@ public final class PrivateFiles {
         DurableFiles.syncParent(directory);
     }
 
-    /** Sets mode 0700 on a new directory that a library has created, if its file system allows that. */
-    public static void restrict(Path directory) {
+    /** Sets mode 0700 on a directory, or 0600 on a file, that a library has created, if its file system allows that. */
+    public static void restrict(Path path) {
         try {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(DIRECTORY_MODE));
+            Files.setPosixFilePermissions(
+                    path, PosixFilePermissions.fromString(Files.isDirectory(path) ? DIRECTORY_MODE : FILE_MODE));
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("cannot restrict the permissions of {}", directory, e);
+            LOG.debug("cannot restrict the permissions of {}", path, e);
         }
     }
 }

@@ -223,11 +223,13 @@ public final class IdentityFile {
         save(Map.of(RETIRED_TERM, Long.toString(position.term()), RETIRED_INDEX, Long.toString(position.index())));
     }
 
-    /** Returns where the log ended when the data was last retired. */
+    /** Returns where the log ended when the data was last retired, or null if it never was. */
+    @Nullable
     LogPosition retiredAt() {
-        return new LogPosition(
-                Long.parseLong(content.getProperty(RETIRED_TERM, "0")),
-                Long.parseLong(content.getProperty(RETIRED_INDEX, "-1")));
+        String term = content.getProperty(RETIRED_TERM);
+        return term == null
+                ? null
+                : new LogPosition(Long.parseLong(term), Long.parseLong(content.getProperty(RETIRED_INDEX, "-1")));
     }
 
     /** Returns the cluster id, after waiting for any {@link #update} in progress. */

@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.IncarnationChooser;
 import io.concordcache.raft.membership.LogPosition;
@@ -10,6 +11,7 @@ import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -20,6 +22,8 @@ import org.slf4j.Logger;
  * Manages the files of a member's incarnation (its Raft group and {@link IdentityFile}) and those of an earlier one in
  * {@code retired/}. Each operation consists of atomic renames, so the next start can continue after a crash. The caller
  * holds the directory's lock.
+ *
+ * <p>A user may keep files in {@code retired/} too. The data there counts as retired only if its identity records that.
  */
 public final class IncarnationFiles {
     private static final Logger LOG = Log.of(IncarnationFiles.class);
@@ -30,6 +34,8 @@ public final class IncarnationFiles {
     private final Path retired;
     private final Path retiredGroup;
     private final Path retiredIdentity;
+    /** The name of a group while it is deleted. */
+    private final Path deletedGroup;
 
     public IncarnationFiles(Path directory, String clusterName) {
         this.directory = directory;
@@ -38,6 +44,7 @@ public final class IncarnationFiles {
         this.retired = directory.resolve("retired");
         this.retiredGroup = RatisMember.groupDirectory(retired, clusterName);
         this.retiredIdentity = retired.resolve(ClusterSettings.MEMBER_FILE);
+        this.deletedGroup = directory.resolve(group.getFileName() + ".deleted");
     }
 
     /** Returns the incarnation that a process starts as in this directory. */
@@ -70,7 +77,7 @@ public final class IncarnationFiles {
     /** As {@link #discard}. Returns the retired incarnation if it is restored, otherwise {@code next}. */
     public Member discardAndRestore(ClusterSettings cluster, Member next) throws IOException {
         discard();
-        if (!Files.exists(retiredIdentity) || !IncarnationChooser.restoresRetired(cluster)) {
+        if (restorable(cluster) == null) {
             return next;
         }
         LOG.warn("Restoring the data in {}: the member did not get a newer copy", retired);
@@ -81,7 +88,7 @@ public final class IncarnationFiles {
 
     /** Deletes an incarnation that has no log entries, or fewer than the retired one. */
     public void discard() throws IOException {
-        delete(group);
+        deleteGroup(group);
         if (Files.deleteIfExists(identity)) {
             DurableFiles.syncDirectory(directory);
         }
@@ -93,6 +100,10 @@ public final class IncarnationFiles {
     }
 
     private @Nullable LogPosition retiredAt() {
+        return Files.exists(retiredGroup) ? recordedRetirement() : null;
+    }
+
+    private @Nullable LogPosition recordedRetirement() {
         IdentityFile stored = IdentityFile.read(retired);
         return stored == null ? null : stored.retiredAt();
     }
@@ -110,8 +121,11 @@ public final class IncarnationFiles {
         }
         own.retiring(position);
         deleteRetired();
-        Files.createDirectories(retired);
-        DurableFiles.syncDirectory(directory);
+        if (Files.exists(retiredGroup) || Files.exists(retiredIdentity) || Files.isRegularFile(retired)) {
+            throw new IOException(retired
+                    + " is needed for this member's outdated data, but Concord did not create what is there; move it");
+        }
+        PrivateFiles.createDirectory(retired);
         DurableFiles.move(group, retiredGroup);
         DurableFiles.move(identity, retiredIdentity);
         DurableFiles.syncDirectory(directory);
@@ -119,15 +133,27 @@ public final class IncarnationFiles {
 
     /** Called once the member holds the current state of its cluster. */
     public void deleteRetired() throws IOException {
-        delete(retired);
+        Directories.delete(deletedGroup);
+        if (recordedRetirement() == null) {
+            return;
+        }
+        deleteGroup(retiredGroup); // first: a group without an identity would be restored
+        Files.delete(retiredIdentity);
+        DurableFiles.syncDirectory(retired);
+        try {
+            if (!Files.isSymbolicLink(retired)) {
+                Files.delete(retired);
+            }
+        } catch (DirectoryNotEmptyException e) {
+            LOG.debug("{} holds other files, and stays", retired);
+        }
     }
 
-    private void delete(Path tree) throws IOException {
-        Path deleted = directory.resolve("deleted");
-        Directories.delete(deleted);
+    private void deleteGroup(Path tree) throws IOException {
+        Directories.delete(deletedGroup);
         if (Files.exists(tree)) {
-            DurableFiles.move(tree, deleted);
-            Directories.delete(deleted);
+            DurableFiles.move(tree, deletedGroup);
+            Directories.delete(deletedGroup);
         }
     }
 }

@@ -10,10 +10,12 @@ import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Response;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -47,32 +49,29 @@ public final class StateExport {
 
     /** Writes a copy to a stream, which is left open. */
     public void copyTo(OutputStream out) throws IOException {
-        Path copy = writeCopy();
-        try {
-            Files.copy(copy, out);
-        } finally {
-            delete(copy);
+        try (InputStream copy = writeCopy()) {
+            copy.transferTo(out);
         }
     }
 
     /**
-     * Writes a copy that includes every write acknowledged before this call.
+     * Writes a copy that includes every write acknowledged before this call. Closing the stream deletes the copy.
      *
      * @throws StoreException if the copy cannot be created
      */
-    private Path writeCopy() {
-        Path file = null;
+    private InputStream writeCopy() {
+        FileChannel file = null;
         try {
-            file = directory.createCopyFile();
+            file = directory.openScratchFile();
             var unused = writes.execute(new Command.Tick()); // catches up with all acknowledged writes
-            CompletableFuture<Void> written = replica.stateMachine().writeBackup(file);
+            CompletableFuture<Void> written = replica.stateMachine().writeBackup(Channels.newOutputStream(file));
             long begun = System.nanoTime();
             do {
                 unused = writes.execute(new Command.Tick()); // the next entry triggers the copy
             } while (!isDone(written, begun));
-            return file;
+            return Channels.newInputStream(file.position(0));
         } catch (IOException | StoreException e) {
-            delete(file);
+            closeQuietly(file);
             throw e instanceof StoreException known ? known : failed(directory.path(), e);
         }
     }
@@ -102,13 +101,13 @@ public final class StateExport {
                 e);
     }
 
-    private static void delete(@Nullable Path file) {
+    private static void closeQuietly(@Nullable Closeable file) {
         try {
             if (file != null) {
-                Files.deleteIfExists(file);
+                file.close();
             }
         } catch (IOException e) {
-            LOG.warn("the temporary backup file {} cannot be deleted: {}", file, e.toString());
+            LOG.debug("a temporary backup file did not close cleanly", e);
         }
     }
 
@@ -122,7 +121,6 @@ public final class StateExport {
 
     private static final class FileSender {
         private final StreamSink sink;
-        private @Nullable Path file;
         private @Nullable InputStream in;
 
         FileSender(StreamSink sink) {
@@ -134,17 +132,14 @@ public final class StateExport {
                 begin(copy.writeCopy());
             } catch (StoreException e) {
                 fail(e);
-            } catch (IOException e) {
-                fail(failed(copy.directory.path(), e));
             }
         }
 
-        private synchronized void begin(Path made) throws IOException {
-            file = made;
+        private synchronized void begin(InputStream made) {
+            in = made;
             if (sink.isCancelled()) {
                 close();
             } else {
-                in = Files.newInputStream(made);
                 send();
             }
         }
@@ -173,16 +168,8 @@ public final class StateExport {
         }
 
         synchronized void close() {
-            try {
-                if (in != null) {
-                    in.close();
-                }
-            } catch (IOException e) {
-                LOG.debug("a temporary backup file did not close cleanly", e);
-            }
+            closeQuietly(in);
             in = null;
-            delete(file);
-            file = null;
         }
     }
 }

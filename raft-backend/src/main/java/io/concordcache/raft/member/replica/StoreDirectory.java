@@ -3,28 +3,23 @@ package io.concordcache.raft.member.replica;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.RetainedFiles;
-import io.concordcache.raft.ratis.storage.Directories;
+import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,33 +30,12 @@ import org.slf4j.Logger;
  */
 public final class StoreDirectory implements AutoCloseable {
     private static final Logger LOG = Log.of(StoreDirectory.class);
-    private static final String HELD = "io.concordcache.held.";
-    private static final String LOCK_FILE = "concord.lock";
     private static final int CREATE_ATTEMPTS = 5;
-    private static final String TEMPORARY_PREFIX = "concord-memory-";
-    /** The JDK appends a random 64-bit number. A user may have given a similar name to a durable store's directory. */
-    private static final Pattern TEMPORARY_NAME = Pattern.compile(TEMPORARY_PREFIX + "[0-9]{10,20}");
+    /** The files that a member overwrites or deletes, and whose names do not say that they are Concord's. */
+    private static final List<String> RESERVED_NAMES = List.of("client-leases", "client-leases.tmp", "watched-caches");
 
-    private static final String COPY_PREFIX = "copy-";
-    private static final String COPY_SUFFIX = ".tmp";
     private static final String LOG_PREFIX = "log_";
     private static final String SNAPSHOT_PREFIX = "snapshot.";
-
-    /**
-     * The lock on a directory.
-     *
-     * @param held the system property that marks the directory as locked within this JVM
-     */
-    private record Lock(String held, FileChannel file) implements AutoCloseable {
-        @Override
-        public void close() throws IOException {
-            try {
-                file.close();
-            } finally {
-                var unused = System.getProperties().remove(held);
-            }
-        }
-    }
 
     /** The sizes of Ratis' files, in bytes. */
     public record Sizes(long log, long snapshots) {}
@@ -74,10 +48,10 @@ public final class StoreDirectory implements AutoCloseable {
     private final @Nullable UserPrincipal owner;
 
     // Guarded by this.
-    private Lock lock;
+    private final DirectoryLock lock;
     private boolean deleted;
 
-    private StoreDirectory(Path path, Lock lock, boolean temporary, boolean removedAtExit) throws IOException {
+    private StoreDirectory(Path path, DirectoryLock lock, boolean temporary, boolean removedAtExit) throws IOException {
         this.path = path;
         this.retained = temporary ? RetainedFiles.in(path) : RetainedFiles.none();
         this.owner = temporary ? Files.getOwner(path) : null;
@@ -90,24 +64,18 @@ public final class StoreDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Recreates a temporary directory and its lock if they were deleted. */
+    /** Recreates a temporary directory, its lock and its marker if they were deleted. */
     private synchronized void recreate() throws IOException {
         if (!temporary || deleted) {
             return;
         }
         PrivateFiles.createDirectory(path);
         // Other users may know the name by now, and can write to the parent.
-        if (!isDirectoryOf(owner, path)) {
+        if (!TemporaryDirectories.isDirectoryOf(owner, path)) {
             throw new IOException(path + " was replaced by a link, or by a directory of another user");
         }
-        if (Files.notExists(path.resolve(LOCK_FILE))) {
-            lock.file().close();
-            FileChannel locked = lockFile(path, StandardOpenOption.CREATE);
-            if (locked == null) {
-                throw new IOException(path + " was locked by another process");
-            }
-            lock = new Lock(lock.held(), locked);
-        }
+        lock.restore();
+        TemporaryDirectories.mark(path);
     }
 
     /** Triggers a restart of the Raft server if some of its temporary files were deleted. Call periodically. */
@@ -135,19 +103,18 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Creates an empty private file for a copy of the state. The caller deletes it. */
-    Path createCopyFile() throws IOException {
+    /** Opens an empty private file, which the operating system deletes when it is closed or the process ends. */
+    FileChannel openScratchFile() throws IOException {
         recreate();
-        return Files.createTempFile(path, COPY_PREFIX, COPY_SUFFIX);
-    }
-
-    /** Deletes the copies that a killed process left. */
-    private static void deleteCopyFiles(Path directory) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, COPY_PREFIX + "*" + COPY_SUFFIX)) {
-            for (Path leftover : found) {
-                Files.delete(leftover);
-            }
-        }
+        Path file = path.resolve("concord.scratch-" + UUID.randomUUID());
+        return FileChannel.open(
+                file,
+                Set.of(
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE),
+                PrivateFiles.fileAttributes(file));
     }
 
     /** Returns the current size of the log and the snapshots. */
@@ -191,14 +158,16 @@ public final class StoreDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw new StartException("the directory " + path + " cannot be created: " + reason(e), e);
         }
+        refuseReservedNames(path);
         try {
-            Lock lock = lockAndRecordHolder(path);
+            DirectoryLock lock = DirectoryLock.acquire(path);
             if (lock == null) {
-                throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
-                        + "); give each store its own directory, or stop the other one first");
+                throw new StartException(
+                        "the directory " + path + " is in use by another store (" + DirectoryLock.holder(path)
+                                + "); give each store its own directory, or stop the other one first");
             }
             try {
-                deleteCopyFiles(path);
+                TemporaryDirectories.unmark(path);
                 return new StoreDirectory(path, lock, false, false);
             } catch (IOException | RuntimeException e) {
                 lock.close();
@@ -206,6 +175,19 @@ public final class StoreDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new StartException("the directory " + path + " cannot be written: " + reason(e), e);
+        }
+    }
+
+    /** A directory that no store has used cannot hold a store's files. */
+    private static void refuseReservedNames(Path path) {
+        if (Files.exists(path.resolve(DirectoryLock.FILE)) || Files.exists(path.resolve(ClusterSettings.MEMBER_FILE))) {
+            return;
+        }
+        for (String name : RESERVED_NAMES) {
+            if (Files.exists(path.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                throw new StartException("the directory " + path + " holds '" + name
+                        + "', which Concord did not create but would overwrite; move it, or use another directory");
+            }
         }
     }
 
@@ -217,7 +199,8 @@ public final class StoreDirectory implements AutoCloseable {
      * @param dataLimit how many bytes of heap the data may take
      */
     public static StoreDirectory temporary(boolean inCluster, long dataLimit) {
-        TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first, because they take up space
+        TemporaryLocation.candidates()
+                .forEach(TemporaryDirectories::removeLeftovers); // first, because they take up space
         Path parent = TemporaryLocation.choose(dataLimit, inCluster);
         try {
             StoreDirectory directory = lockNew(parent, inCluster);
@@ -233,187 +216,25 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Retries, because another starting process may mistake the directory for a leftover before its new lock file is
-     * locked.
-     */
+    /** Retries, because a starting process of release 0.7.0 or older takes any unlocked directory of this name for a leftover. */
     private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
         for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
-            Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
-            Lock lock = lockAndRecordHolder(path);
-            if (lock != null && Files.exists(path.resolve(LOCK_FILE))) {
-                return new StoreDirectory(path, lock, true, !inCluster);
+            Path path = Files.createTempDirectory(parent, TemporaryDirectories.PREFIX);
+            DirectoryLock lock = DirectoryLock.acquire(path);
+            if (lock != null && Files.exists(path.resolve(DirectoryLock.FILE))) {
+                try {
+                    TemporaryDirectories.mark(path);
+                    return new StoreDirectory(path, lock, true, !inCluster);
+                } catch (IOException | RuntimeException e) {
+                    lock.close();
+                    throw e;
+                }
             }
             if (lock != null) {
                 lock.close();
             }
         }
         throw new IOException("other processes keep removing the new directories");
-    }
-
-    private static void removeLeftovers(Path parent) {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
-            UserPrincipal user = null;
-            for (Path leftover : found) {
-                // A directory without a lock file is being created by another process.
-                if (TEMPORARY_NAME
-                                .matcher(String.valueOf(leftover.getFileName()))
-                                .matches()
-                        && Files.exists(leftover.resolve(LOCK_FILE))) {
-                    if (user == null) {
-                        user = ownerOfNewFiles(parent);
-                    }
-                    if (isDirectoryOf(user, leftover)) {
-                        removeUnlessLocked(leftover, user);
-                    }
-                }
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot look for leftovers in {}", parent, e);
-        }
-    }
-
-    /** Creates an empty file to find out, because a process in a container may have no user name to look up. */
-    private static UserPrincipal ownerOfNewFiles(Path parent) throws IOException {
-        Path file;
-        try {
-            file = Files.createTempFile(parent, "concord-owner-", null);
-        } catch (IOException e) {
-            // The leftovers may have filled the file system.
-            Path process = Path.of("/proc/self");
-            return Files.exists(process)
-                    ? Files.getOwner(process)
-                    : parent.getFileSystem()
-                            .getUserPrincipalLookupService()
-                            .lookupPrincipalByName(System.getProperty("user.name", ""));
-        }
-        try {
-            return Files.getOwner(file);
-        } finally {
-            Files.deleteIfExists(file);
-        }
-    }
-
-    /** Returns false for a link, and for a directory that has been deleted. */
-    private static boolean isDirectoryOf(@Nullable UserPrincipal user, Path path) throws IOException {
-        try {
-            return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
-                    && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user);
-        } catch (NoSuchFileException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Deletes the lock file last, so that the next start completes a deletion that a crash has interrupted. Does not
-     * enter a directory of another user, who could replace its subdirectories with links during the deletion.
-     */
-    private static void deleteTemporary(Path directory, @Nullable UserPrincipal user) throws IOException {
-        if (!isDirectoryOf(user, directory)) {
-            Files.deleteIfExists(directory);
-            return;
-        }
-        try (DirectoryStream<Path> children =
-                Files.newDirectoryStream(directory, child -> !child.endsWith(LOCK_FILE))) {
-            for (Path child : children) {
-                Directories.delete(child);
-            }
-        } catch (NoSuchFileException e) {
-            LOG.debug("{} was deleted meanwhile", directory, e);
-        } catch (DirectoryIteratorException e) {
-            throw new IOException(e);
-        }
-        Directories.delete(directory);
-    }
-
-    /** Creates no lock file: the directory may have been deleted or replaced since it was found. */
-    private static void removeUnlessLocked(Path leftover, UserPrincipal user) {
-        try (Lock held = lock(leftover, LinkOption.NOFOLLOW_LINKS)) {
-            if (held != null) {
-                LOG.info("removing {}, which a terminated process left behind", leftover);
-                deleteTemporary(leftover, user);
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot remove {}", leftover, e);
-        }
-    }
-
-    /** Locks the directory, and writes the process id for the error message of a second store. */
-    private static @Nullable Lock lockAndRecordHolder(Path directory) throws IOException {
-        Lock lock = lock(directory, StandardOpenOption.CREATE);
-        if (lock != null) {
-            try {
-                lock.file().truncate(0);
-                lock.file().write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
-            } catch (IOException | RuntimeException e) {
-                lock.close();
-                throw e;
-            }
-        }
-        return lock;
-    }
-
-    /**
-     * Locks the directory; returns null if it is already locked. Does not even open a lock file that this JVM holds:
-     * closing it would release the lock (POSIX), and another process could take or remove the directory.
-     *
-     * @param option how to open the lock file, besides for reading and writing
-     */
-    private static @Nullable Lock lock(Path directory, OpenOption option) throws IOException {
-        String held = held(directory);
-        if (System.getProperties().putIfAbsent(held, "yes") != null) {
-            return null;
-        }
-        FileChannel channel = null;
-        try {
-            channel = lockFile(directory, option);
-            return channel == null ? null : new Lock(held, channel);
-        } finally {
-            if (channel == null) {
-                var unused = System.getProperties().remove(held);
-            }
-        }
-    }
-
-    /**
-     * Returns the system property that marks the directory as locked. A static field would not do, since several class
-     * loaders may load this class.
-     */
-    private static String held(Path directory) throws IOException {
-        return HELD + directory.toRealPath();
-    }
-
-    /** Writes nothing, so that it also succeeds on a full disk. */
-    private static @Nullable FileChannel lockFile(Path directory, OpenOption option) throws IOException {
-        FileChannel channel = FileChannel.open(
-                directory.resolve(LOCK_FILE), option, StandardOpenOption.WRITE, StandardOpenOption.READ);
-        boolean isLocked = false;
-        try {
-            isLocked = channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            LOG.debug("{} is locked by an older release in this process", directory);
-        } finally {
-            if (!isLocked) {
-                channel.close();
-            }
-        }
-        return isLocked ? channel : null;
-    }
-
-    private static String thisProcess() {
-        return "process " + ProcessHandle.current().pid();
-    }
-
-    private static String holder(Path directory) {
-        try {
-            if (System.getProperty(held(directory)) != null) {
-                return thisProcess();
-            }
-            String recorded = Files.readString(directory.resolve(LOCK_FILE));
-            return recorded.isEmpty() ? "a process" : recorded;
-        } catch (IOException e) {
-            return "a process";
-        }
     }
 
     private static String reason(IOException e) {
@@ -440,7 +261,7 @@ public final class StoreDirectory implements AutoCloseable {
         deleted = true;
         retained.close();
         try {
-            deleteTemporary(path, owner);
+            TemporaryDirectories.delete(path, owner);
         } catch (IOException e) {
             LOG.warn("the temporary directory {} cannot be removed: {}", path, reason(e));
         }

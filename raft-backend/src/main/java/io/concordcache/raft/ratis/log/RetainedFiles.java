@@ -141,7 +141,7 @@ public final class RetainedFiles implements AutoCloseable {
         Path temporary = to.resolveSibling("restored.tmp");
         byte[] buffer = new byte[BUFFER_BYTES];
         from.seek(0);
-        try (OutputStream out = Files.newOutputStream(temporary)) {
+        try (OutputStream out = Files.newOutputStream(PrivateFiles.createIfMissing(temporary))) {
             for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
                 out.write(buffer, 0, read);
             }

@@ -34,6 +34,7 @@ import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -477,9 +478,9 @@ public final class RatisStateMachine extends BaseStateMachine {
         snapshots.request();
     }
 
-    /** Writes a backup of the state to this file, as of one of the next entries. */
-    public CompletableFuture<Void> writeBackup(Path file) {
-        return snapshots.writeBackup(file);
+    /** Writes a backup of the state to this stream, which stays open, as of one of the next entries. */
+    public CompletableFuture<Void> writeBackup(OutputStream out) {
+        return snapshots.writeBackup(out);
     }
 
     /** Returns the latest complete snapshot, or null for none. */

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.statemachine;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.storage.GroupDirectory;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
@@ -55,7 +56,7 @@ final class SnapshotTaker {
     private final SnapshotThrottle throttle;
     private final EpochRecorder recorder = new EpochRecorder();
 
-    private record PendingBackup(Path file, CompletableFuture<Void> written) {}
+    private record PendingBackup(OutputStream out, CompletableFuture<Void> written) {}
 
     private final Queue<PendingBackup> copies = new ConcurrentLinkedQueue<>();
 
@@ -149,9 +150,9 @@ final class SnapshotTaker {
         wanted = true;
     }
 
-    /** Writes a backup of the state to this file, at the first entry applied while no snapshot is being written. */
-    CompletableFuture<Void> writeBackup(Path file) {
-        PendingBackup copy = new PendingBackup(file, new CompletableFuture<>());
+    /** Writes a backup of the state, at the first entry applied while no snapshot is being written. Leaves the stream open. */
+    CompletableFuture<Void> writeBackup(OutputStream out) {
+        PendingBackup copy = new PendingBackup(out, new CompletableFuture<>());
         copies.add(copy);
         return copy.written;
     }
@@ -238,9 +239,10 @@ final class SnapshotTaker {
     }
 
     private void write(StateView view, PendingBackup copy) {
-        try (view;
-                OutputStream out = open(copy.file)) {
+        try (view) {
+            OutputStream out = new BufferedOutputStream(copy.out, BUFFER);
             var unused = SnapshotCodec.writeBackup(view, settings.clusterName(), out);
+            out.flush();
         } catch (IOException | RuntimeException e) {
             copy.written.completeExceptionally(e);
         } finally {
@@ -259,6 +261,6 @@ final class SnapshotTaker {
     }
 
     private static OutputStream open(Path file) throws IOException {
-        return new BufferedOutputStream(Files.newOutputStream(file), BUFFER);
+        return new BufferedOutputStream(Files.newOutputStream(PrivateFiles.createIfMissing(file)), BUFFER);
     }
 }

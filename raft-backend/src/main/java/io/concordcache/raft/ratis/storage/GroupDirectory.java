@@ -10,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,6 +104,9 @@ public final class GroupDirectory {
     /** Call after the last chunk of the leader's snapshot, before it replaces the local snapshots. */
     public void syncReceivedSnapshot() throws IOException {
         if (Files.isDirectory(received)) {
+            try (Stream<Path> tree = Files.walk(received)) {
+                tree.forEach(PrivateFiles::restrict);
+            }
             DurableFiles.syncTree(received);
         }
     }

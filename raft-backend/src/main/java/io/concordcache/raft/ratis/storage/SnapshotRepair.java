@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -93,7 +94,7 @@ public final class SnapshotRepair {
 
     /** Downloads and installs a member's snapshot. Returns false if it supplied no intact one. */
     private boolean fetch(Member other, long from, List<SnapshotFile> damaged) throws IOException {
-        Path temporary = snapshots.resolve("fetched.tmp");
+        Path temporary = PrivateFiles.createIfMissing(snapshots.resolve("fetched.tmp"));
         Response.@Nullable SnapshotChunk last = null;
         try (FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {

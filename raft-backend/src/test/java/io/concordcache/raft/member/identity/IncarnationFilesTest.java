@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.LogPosition;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,5 +144,49 @@ class IncarnationFilesTest {
         assertThat(files.resume(CLUSTER)).isEqualTo(SELF);
         assertThat(group).doesNotExist();
         assertThat(IdentityFile.read(directory)).isNull();
+    }
+
+    @Test
+    void otherFilesBesideTheRetiredDataStay() throws IOException {
+        Path other = Files.writeString(
+                Files.createDirectory(directory.resolve("retired")).resolve("staff.csv"), "the user's");
+        store(SELF, "old");
+
+        files.retire(new LogPosition(1, 5));
+        files.deleteRetired();
+
+        try (Stream<Path> left = Files.walk(directory)) {
+            assertThat(left).containsExactlyInAnyOrder(directory, other.getParent(), other);
+        }
+    }
+
+    @Test
+    void dataThatAnOperatorMovedToRetiredIsNeitherDeletedNorReplaced() throws IOException {
+        Path log = store(SELF, "the operator's");
+        Path retired = Files.createDirectory(directory.resolve("retired"));
+        Files.move(group, retired.resolve(group.getFileName()));
+        Files.move(directory.resolve(ClusterSettings.MEMBER_FILE), retired.resolve(ClusterSettings.MEMBER_FILE));
+
+        var unused = files.resume(CLUSTER);
+        files.deleteRetired();
+        store(NEXT, "new");
+
+        assertThat(retired.resolve(directory.relativize(log))).hasContent("the operator's");
+        assertThatThrownBy(() -> files.retire(new LogPosition(1, 5))).hasMessageContaining("move it");
+        assertThat(retired.resolve(directory.relativize(log))).hasContent("the operator's");
+    }
+
+    @Test
+    void aCrashWhileTheRetiredDataIsDeletedRestoresNothing() throws IOException {
+        store(SELF, "old");
+        files.retire(new LogPosition(1, 5));
+        Path retired = directory.resolve("retired");
+        Files.move(retired.resolve(group.getFileName()), directory.resolve(group.getFileName() + ".deleted"));
+
+        assertThat(files.restorable(CLUSTER)).isNull();
+        var unused = files.resume(CLUSTER);
+        files.deleteRetired();
+
+        assertThat(directory).isEmptyDirectory();
     }
 }

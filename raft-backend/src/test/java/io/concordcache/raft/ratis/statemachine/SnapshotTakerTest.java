@@ -16,7 +16,10 @@ import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.SnapshotCodec;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,7 +171,8 @@ class SnapshotTakerTest {
         put("first");
         snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
-        CompletableFuture<Void> copied = snapshots.writeBackup(file(9));
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        CompletableFuture<Void> copied = snapshots.writeBackup(backup);
         put("second");
         snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
@@ -179,18 +183,20 @@ class SnapshotTakerTest {
         toWrite.remove().run();
         assertThat(copied).isCompleted();
         assertThat(value(file(1), cache)).isEqualTo("first");
-        assertThat(value(file(9), cache)).isEqualTo("third");
+        assertThat(value(Files.write(file(9), backup.toByteArray()), cache)).isEqualTo("third");
     }
 
     @Test
-    void aFailedBackupIsReportedAndTheNextSucceeds() {
+    void aFailedBackupIsReportedAndTheNextSucceeds() throws IOException {
         SnapshotTaker snapshots = snapshots(() -> {});
         put("first");
-        CompletableFuture<Void> nowhere = snapshots.writeBackup(directory.resolve("none/x"));
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        CompletableFuture<Void> nowhere = snapshots.writeBackup(closed);
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(nowhere).isCompletedExceptionally();
-        CompletableFuture<Void> copied = snapshots.writeBackup(file(9));
+        CompletableFuture<Void> copied = snapshots.writeBackup(OutputStream.nullOutputStream());
         snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
         assertThat(copied).isCompleted();
