@@ -44,7 +44,8 @@ public final class ConcordServerSubject implements Subject {
             members(seat),
             "--member",
             id(seat.number()),
-            inMemory ? "--durability=memory" : "--directory=" + seat.directory().resolve("data")
+            inMemory ? "--durability=memory" : "--durability=disk",
+            "--directory=" + (inMemory ? "none" : seat.directory().resolve("data"))
         };
         Method main = Class.forName("io.concordcache.server.Main").getMethod("main", String[].class);
         Thread server = new Thread(() -> run(main, arguments), "server");

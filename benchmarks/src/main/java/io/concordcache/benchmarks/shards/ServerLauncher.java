@@ -62,7 +62,7 @@ final class ServerLauncher implements AutoCloseable {
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath, "io.concordcache.server.Main", "server"));
         command.addAll(List.of("--members=" + name + "=" + member.address(), "--member=" + name));
-        command.add("--directory=" + data.resolve(name));
+        command.addAll(List.of("--directory=" + data.resolve(name), "--durability=disk"));
         Path output = logs.resolve(name + ".out");
         Path log = logs.resolve(name + ".log");
         ProcessBuilder builder =

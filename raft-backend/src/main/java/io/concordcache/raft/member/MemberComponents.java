@@ -419,16 +419,17 @@ final class MemberComponents {
             return ShardGroup.UNKNOWN; // a single node has no address, and cannot be a shard
         }
         ClusterId id = clusterId();
-        int durability = switch (settings.durability()) {
+        List<Member> voters = replica.membership().voters();
+        int durability = switch (settings.durability().withVoters(voters.size())) {
             case MEMORY -> 0;
-            case DISK -> 1;
+            case DISK, BY_VOTERS -> 1;
             case FSYNC -> 2;
         };
         return new ShardGroup(
                 id.bootstrap(),
                 id.epoch(),
                 durability,
-                replica.membership().voters().stream().map(Member::address).toList());
+                voters.stream().map(Member::address).toList());
     }
 
     private MemoryBudget.DataSize dataSize() {

@@ -176,11 +176,15 @@ final class MemberLifecycle implements ExitHook.Task {
     }
 
     private void logStartup() {
-        String data = components.settings.durability() == Durability.MEMORY
+        Durability durability = components.settings.durability();
+        String data = durability == Durability.MEMORY
                 ? "data is lost when " + (components.cluster == null ? "it stops" : "a majority of the members stops")
                         + " (durability memory)" + describeTemporaryFiles()
                 : "data in " + components.directory.path() + " (durability "
-                        + components.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
+                        + (durability == Durability.BY_VOTERS
+                                ? "fsync while it is the only voter, otherwise disk"
+                                : durability.name().toLowerCase(Locale.ROOT))
+                        + ")";
         String release = "; release " + ConcordRelease.VERSION + ", feature level " + components.replica.level();
         if (components.cluster == null) {
             components.log.started(

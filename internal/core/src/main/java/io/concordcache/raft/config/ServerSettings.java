@@ -109,7 +109,7 @@ public record ServerSettings(
         }
         if (!byKey.containsKey(StorageSettingTable.DURABILITY.key())
                 && value(byKey, StorageSettingTable.DIRECTORY) != null) {
-            set(byKey, StorageSettingTable.DURABILITY, "disk");
+            set(byKey, StorageSettingTable.DURABILITY, "disk"); // as a default, this means Durability.BY_VOTERS
         }
         ConcordSettings settings = new SettingsAssembler(byKey).settings();
         MemberSettings member = (MemberSettings) settings.node();

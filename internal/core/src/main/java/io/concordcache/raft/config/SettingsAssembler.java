@@ -350,7 +350,7 @@ final class SettingsAssembler {
         HostPort listen = value(ClusterSettingTable.LISTEN);
         return new MemberSettings(
                 required(ClusterSettingTable.CLUSTER_NAME),
-                required(StorageSettingTable.DURABILITY),
+                durability(),
                 value(StorageSettingTable.DIRECTORY),
                 listen == null ? null : InetSocketAddress.createUnresolved(listen.host(), listen.port()),
                 cluster,
@@ -378,6 +378,15 @@ final class SettingsAssembler {
                             case INTERVAL -> StorageSettingTable.SNAPSHOT_INTERVAL.key();
                         }))
                 .collect(Collectors.toSet());
+    }
+
+    /** Only a server with a directory has {@code disk} as its default. */
+    private Durability durability() {
+        Durability durability = required(StorageSettingTable.DURABILITY);
+        RawValue raw = byKey.get(StorageSettingTable.DURABILITY.key());
+        return durability == Durability.DISK && raw != null && raw.origin().equals(Origin.DEFAULT)
+                ? Durability.BY_VOTERS
+                : durability;
     }
 
     private static @Nullable String directoryProblem(Durability durability, @Nullable Path directory) {

@@ -17,7 +17,7 @@ import java.util.List;
 final class StorageSettingTable {
     static final Setting<Durability> DURABILITY = Setting.of(
                     "durability",
-                    SettingType.choice("word", List.of(Durability.values())),
+                    SettingType.choice("word", List.of(Durability.MEMORY, Durability.DISK, Durability.FSYNC)),
                     Durability.MEMORY,
                     "Which failures the entries survive. With `memory`, a single node loses its entries when its last"
                             + " cache manager closes, and a cluster loses them when a majority of its members has"
@@ -25,7 +25,8 @@ final class StorageSettingTable {
                             + " temporary files, in `/dev/shm` or `java.io.tmpdir`. With `disk`, the entries survive a"
                             + " process crash. With `fsync`, they also survive a power loss, because each write waits"
                             + " for the disk. You must set `directory` for `disk` and `fsync`, and must not set it for"
-                            + " `memory`.")
+                            + " `memory`. A server with a `directory` defaults to `fsync` while it is the only voter, and"
+                            + " otherwise to `disk`.")
             .withTradeOffs(
                     "`disk` may lose the last writes in a power loss.",
                     "`fsync` adds the disk's latency to every write, from tenths of a millisecond to tens of"

@@ -60,10 +60,11 @@ class ServerSettingsTest {
     }
 
     @Test
-    void aDirectoryImpliesDiskDurability() throws IOException {
+    void aDirectoryImpliesADurabilityThatFollowsTheVoters() throws IOException {
         options.put("directory", "/data");
         assertThat(server().member())
-                .isEqualTo(DurableSettings.of(Durability.DISK, Path.of("/data")).with(alone("127.0.0.1:7800")));
+                .isEqualTo(DurableSettings.of(Durability.BY_VOTERS, Path.of("/data"))
+                        .with(alone("127.0.0.1:7800")));
         environment.put("CONCORD_DURABILITY", "fsync");
         assertThat(server().member().durability()).isEqualTo(Durability.FSYNC);
     }

@@ -63,8 +63,13 @@ final class FlushTracker {
         return index <= mustSync.get();
     }
 
+    /** Returns whether this entry counts as written only after its fsync. */
+    boolean awaitsSync(long index) {
+        return isForced || isSyncRequired(index);
+    }
+
     void written(long index) {
-        if (!isForced && !isSyncRequired(index) && flushed >= index - 1) {
+        if (!awaitsSync(index) && flushed >= index - 1) {
             flushed = index;
         }
     }

@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -20,25 +21,23 @@ final class LogFile implements Closeable {
 
     private final Path path;
     private final RandomAccessFile file;
-    /** Whether the file is preallocated, so that an fsync writes only entries and no metadata. */
-    private final boolean preallocates;
 
     private long end;
     private long allocated;
     /** Guarded by this. */
     private boolean forcedAndClosed;
 
-    private LogFile(Path path, RandomAccessFile file, long end, boolean preallocates) {
+    private LogFile(Path path, RandomAccessFile file, long end) {
         this.path = path;
         this.file = file;
         this.end = end;
         this.allocated = end;
-        this.preallocates = preallocates;
     }
 
     /** Creates a file and writes its header. */
-    static LogFile create(Path path, boolean preallocates) throws IOException {
-        LogFile created = new LogFile(path, new RandomAccessFile(path.toFile(), "rw"), 0, preallocates);
+    static LogFile create(Path path) throws IOException {
+        LogFile created = new LogFile(
+                path, new RandomAccessFile(PrivateFiles.createIfMissing(path).toFile(), "rw"), 0);
         try {
             created.append(LogFormat.header(), 0, LogFormat.HEADER_BYTES);
             return created;
@@ -49,7 +48,7 @@ final class LogFile implements Closeable {
     }
 
     /** Opens a file and truncates it at offset {@code end}. Fsyncs it, which a killed process may not have done. */
-    static LogFile open(Path path, long end, boolean preallocates) throws IOException {
+    static LogFile open(Path path, long end) throws IOException {
         if (!Files.exists(path)) {
             throw new NoSuchFileException(path.toString()); // it would be created, and filled with zeros
         }
@@ -58,20 +57,24 @@ final class LogFile implements Closeable {
             file.setLength(end);
             file.seek(end);
             DurableFiles.syncFile(path);
-            return new LogFile(path, file, end, preallocates);
+            return new LogFile(path, file, end);
         } catch (IOException e) {
             file.close();
             throw e;
         }
     }
 
-    void append(byte[] bytes, int from, int length) throws IOException {
-        if (preallocates && end + length > allocated) {
+    /** Extends the file with zeros unless it has room for this many more bytes, so that most fsyncs write no metadata. */
+    void preallocate(int length) throws IOException {
+        if (end + length > allocated) {
             file.seek(allocated);
             file.write(ZEROS);
             allocated += ZEROS.length;
             file.seek(end);
         }
+    }
+
+    void append(byte[] bytes, int from, int length) throws IOException {
         for (int done = 0; done < length; done += PIECE_BYTES) {
             file.write(bytes, from + done, Math.min(PIECE_BYTES, length - done));
         }

@@ -134,7 +134,7 @@ public final class MemberLog implements RaftLog {
                 : storage.getStorageDir().getCurrentDir().toPath();
         this.syncer = directory == null ? null : new LogSyncer(new SyncTarget(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
-        this.files = new SegmentFiles(directory, isForced, syncer, retained, memory);
+        this.files = new SegmentFiles(directory, syncer, retained, memory);
         this.retention = new LogRetention(files, directory, memory);
     }
 
@@ -512,7 +512,7 @@ public final class MemberLog implements RaftLog {
     }
 
     private void writeNext(LogEntryProto entry, int size) throws IOException {
-        Segment to = files.write(entry, size, last);
+        Segment to = files.write(entry, size, last, flushes.awaitsSync(entry.getIndex()));
         commits.added(entry);
         to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);

@@ -31,7 +31,6 @@ final class SegmentFiles {
     /** Null for a log without files. */
     private final @Nullable Path directory;
 
-    private final boolean isForced;
     private final @Nullable LogSyncer syncer;
     private final RetainedFiles retained;
 
@@ -54,15 +53,9 @@ final class SegmentFiles {
     private volatile @Nullable LogFile file;
 
     /** The directory and the fsync thread are both null for a log without files. */
-    SegmentFiles(
-            @Nullable Path directory,
-            boolean isForced,
-            @Nullable LogSyncer syncer,
-            RetainedFiles retained,
-            LogMemoryBudget memory) {
+    SegmentFiles(@Nullable Path directory, @Nullable LogSyncer syncer, RetainedFiles retained, LogMemoryBudget memory) {
         this.cache = new BlockCache(memory);
         this.directory = directory;
-        this.isForced = isForced;
         this.syncer = syncer;
         this.retained = retained;
     }
@@ -101,7 +94,7 @@ final class SegmentFiles {
         retained.retain(found.path());
         segments.put(segment.first(), segment);
         if (found.isOpen()) {
-            file = LogFile.open(found.path(), segment.bytes(), isForced);
+            file = LogFile.open(found.path(), segment.bytes());
             newest = segment;
         }
     }
@@ -144,10 +137,15 @@ final class SegmentFiles {
      * Writes the next entry. Readers see it once it is {@link Segment#added} to the segment that is returned.
      *
      * @param previous the last entry of the log; null for none
+     * @param awaitsSync whether the entry waits for its fsync
      */
-    Segment write(LogEntryProto entry, int size, @Nullable TermIndex previous) throws IOException {
+    Segment write(LogEntryProto entry, int size, @Nullable TermIndex previous, boolean awaitsSync) throws IOException {
         Segment to = segmentFor(entry, size, previous);
-        to.write(entry, size, file);
+        LogFile open = file;
+        if (awaitsSync && open != null) {
+            open.preallocate(size);
+        }
+        to.write(entry, size, open);
         return to;
     }
 
@@ -163,7 +161,7 @@ final class SegmentFiles {
         Path path = directory == null ? null : directory.resolve("log_inprogress_" + first);
         Segment next = new Segment(first, path, cache);
         if (path != null) {
-            file = LogFile.create(path, isForced);
+            file = LogFile.create(path);
             createdFiles++;
         }
         segments.put(first, next);
@@ -289,7 +287,7 @@ final class SegmentFiles {
             kept.moveTo(open, retained);
             DurableFiles.syncDirectory(directory);
         }
-        file = LogFile.open(open, kept.bytes(), isForced);
+        file = LogFile.open(open, kept.bytes());
     }
 
     /** Removes the segments that end at or before this index, except the newest. The caller deletes their files. */

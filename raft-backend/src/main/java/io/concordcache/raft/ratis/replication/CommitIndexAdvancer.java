@@ -45,6 +45,14 @@ public final class CommitIndexAdvancer {
         return info.isLeader() && info.getCurrentTerm() == term && !log.commit(majority, term);
     }
 
+    /**
+     * Returns whether an entry that is appended now may be committed with a single copy. That includes joint consensus on the way to
+     * one voter, because the entry may outlast it uncommitted.
+     */
+    public boolean mayCommitAlone() {
+        return server.getRaftConf().getCurrentPeers().size() == 1;
+    }
+
     /** Returns whether this is the only voter, so that no acknowledgement will trigger a commit. */
     public boolean isOnlyVoter() {
         RaftConfiguration members = server.getRaftConf();

@@ -632,6 +632,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final class LogEvents implements MemberLog.Listener {
         @Override
         public void appending(LogEntryProto entry, TransactionContext request) {
+            if (durability == Durability.BY_VOTERS && components().advancer().mayCommitAlone()) {
+                components().log().requireSync(entry.getIndex());
+            }
             if (request.getStateMachineContext() instanceof DecodedEntryCache.Written local) {
                 incoming.written(TermIndex.valueOf(entry), local);
                 beforeAppend(entry.getIndex(), local.entry());

@@ -107,7 +107,7 @@ class LogSyncerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRolloverClosesTheFileWithoutFailingTheFsync(boolean movesOpenFiles) throws IOException {
-        LogFile file = LogFile.create(directory.resolve("log"), true);
+        LogFile file = LogFile.create(directory.resolve("log"));
         assertThat(rollOverDuringFsync(file, movesOpenFiles)).containsOnly("durable");
         assertThatIOException().isThrownBy(() -> file.append(new byte[1], 0, 1));
     }
@@ -115,7 +115,7 @@ class LogSyncerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFileThatCannotBeSyncedIsNeverReportedDurable(boolean movesOpenFiles) throws IOException {
-        LogFile file = LogFile.create(directory.resolve("log"), true);
+        LogFile file = LogFile.create(directory.resolve("log"));
         file.close();
         assertThat(rollOverDuringFsync(file, movesOpenFiles))
                 .hasSizeGreaterThan(1)

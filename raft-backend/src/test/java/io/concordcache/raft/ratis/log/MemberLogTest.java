@@ -158,7 +158,7 @@ class MemberLogTest {
      * Simulates a follower: entries are appended, resent and overwritten, the log is purged, and the member restarts.
      */
     @ParameterizedTest
-    @EnumSource(Durability.class)
+    @EnumSource(names = {"MEMORY", "DISK", "FSYNC"})
     @Tag("sampled")
     void matchesAListModel(Durability durability) throws Exception {
         for (long seed = Seeds.of(0); seed < Seeds.of(SampleSize.of("log.seeds", 12)); seed++) {
