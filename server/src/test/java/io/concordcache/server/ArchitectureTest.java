@@ -29,6 +29,7 @@ class ArchitectureTest {
                     "io.concordcache.raft.client",
                     "io.concordcache.raft.config",
                     "io.concordcache.raft.core",
+                    "io.concordcache.raft.files",
                     "io.concordcache.raft.management",
                     "io.concordcache.raft.member",
                     "io.concordcache.raft.settings",
