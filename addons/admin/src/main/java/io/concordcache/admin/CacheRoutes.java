@@ -103,6 +103,7 @@ final class CacheRoutes {
         ExpiryRule expiry = definition.expiry();
         Map<String, @Nullable Object> shown = Json.object(
                 "name", definition.name(),
+                "id", String.valueOf(info.id()), // too large for a JavaScript number
                 "created", Instant.ofEpochMilli(Stamp.millis(info.id())).toString(),
                 "partitioned", false,
                 "entries", null,
@@ -165,7 +166,18 @@ final class CacheRoutes {
     }
 
     private AdminResponse clear(HttpRequest request) {
-        new CacheUpdater(store, existing(store, request.path("cache"))).clear();
+        CacheInfo cache = existing(store, request.path("cache"));
+        String match = request.header("If-Match");
+        if (match != null
+                && !List.of("*", String.valueOf(cache.id()))
+                        .contains(match.strip().replace("\"", ""))) {
+            throw ProblemException.of(
+                    412,
+                    "version-differs",
+                    "cache '" + cache.definition().name()
+                            + "' was not cleared, because it has another id: it has been destroyed and created again; look at it first");
+        }
+        new CacheUpdater(store, cache).clear();
         return AdminResponse.noContent();
     }
 }

@@ -35,6 +35,8 @@ final class EntryRoutes {
     private static final int SHOWN_CHARS = 1000;
 
     private static final String KEY_TYPE = "key-type";
+    private static final String KEY_CONTAINS = "key-contains";
+    private static final String VALUE_TYPE = "value-type";
     private static final String TTL = "ttl";
     private static final String TTL_HEADER = "Concord-TTL";
     private static final String LEVEL = "level";
@@ -51,9 +53,9 @@ final class EntryRoutes {
     List<Route> routes() {
         String one = "/v1/caches/{cache}/entries/{key}";
         return List.of(
-                Route.read("GET", "/v1/caches/{cache}/entries", this::scan, "limit", "after", LEVEL),
+                Route.read("GET", "/v1/caches/{cache}/entries", this::scan, "limit", "after", KEY_CONTAINS, LEVEL),
                 Route.read("GET", one, this::get, KEY_TYPE, LEVEL),
-                Route.write("PUT", one, this::put, KEY_TYPE, TTL),
+                Route.write("PUT", one, this::put, KEY_TYPE, VALUE_TYPE, TTL),
                 Route.write("DELETE", one, this::delete, KEY_TYPE),
                 Route.read("GET", one + "/ttl", this::timeToLive, KEY_TYPE, LEVEL),
                 Route.write("PUT", one + "/ttl", this::touch, KEY_TYPE, TTL));
@@ -99,11 +101,11 @@ final class EntryRoutes {
         return EntryText.key(cache.definition(), keyType(request.query(KEY_TYPE)), request.path("key"));
     }
 
-    private static ProblemException noEntry(HttpRequest request) {
+    private static ProblemException noEntry(HttpRequest request, Bytes key) {
         return ProblemException.of(
                 404,
                 "no-such-entry",
-                "there is no entry for key '" + request.path("key") + "' in cache '" + request.path("cache") + "'");
+                "there is no entry for key '" + EntryText.shown(key) + "' in cache '" + request.path("cache") + "'");
     }
 
     private static @Nullable Object millisLeft(CacheStore store, Entry entry) {
@@ -140,7 +142,7 @@ final class EntryRoutes {
                 "type",
                 value == null ? "bytes" : value.getClass().getName(),
                 "complete",
-                plain && !cut,
+                plain && !cut && !(shown instanceof String text && hasUnpairedSurrogate(text)),
                 "size",
                 entry.value().length(),
                 "version",
@@ -149,13 +151,18 @@ final class EntryRoutes {
                 millisLeft(store, entry));
     }
 
+    /** UTF-8 cannot represent such a character, so the response has a question mark instead. */
+    private static boolean hasUnpairedSurrogate(String text) {
+        return text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE);
+    }
+
     private AdminResponse get(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request, cache);
         Entry entry = store.getAll(cache.id(), List.of(key), level).get(0); // unlike get, keeps the read lease alive
         if (entry == null) {
-            throw noEntry(request);
+            throw noEntry(request, key);
         }
         String tag = "\"" + entry.version() + "\"";
         AdminResponse answer = matchesIfNoneMatch(request.headers("If-None-Match"), tag)
@@ -187,13 +194,26 @@ final class EntryRoutes {
     }
 
     private static Bytes value(HttpRequest request, byte[] body, CacheInfo cache) {
+        String type = request.query(VALUE_TYPE);
         return switch (request.mediaType()) {
-            case AdminResponse.BINARY -> Bytes.wrap(body);
+            case AdminResponse.BINARY -> {
+                if (type != null) {
+                    throw ProblemException.badRequest("raw bytes are stored unchanged; omit the parameter value-type");
+                }
+                yield Bytes.wrap(body);
+            }
             case "text/plain" -> {
                 String text = Json.utf8(body);
-                yield EntryText.value(DeclaredValueType.parse(cache.definition(), text, text));
+                yield EntryText.value(
+                        type == null
+                                ? DeclaredValueType.parse(cache.definition(), text, text)
+                                : DeclaredValueType.parseAs(cache.definition(), type, text));
             }
-            case AdminResponse.JSON -> value(Json.parse(body), cache);
+            case AdminResponse.JSON ->
+                type == null
+                        ? value(Json.parse(body), cache)
+                        : EntryText.value(
+                                DeclaredValueType.parseAs(cache.definition(), type, textOf(Json.parse(body))));
             default ->
                 throw ProblemException.of(
                         415,
@@ -207,12 +227,27 @@ final class EntryRoutes {
      * counterparts, and objects and arrays their JSON text.
      */
     static Bytes value(JsonElement json, CacheInfo cache) {
+        String text = textOf(json);
+        Object untyped = json.isJsonPrimitive() ? Json.toJavaValue(json.getAsJsonPrimitive()) : text;
+        return EntryText.value(DeclaredValueType.parse(cache.definition(), text, untyped));
+    }
+
+    private static String textOf(JsonElement json) {
         if (json.isJsonNull()) {
             throw ProblemException.badRequest("a value cannot be null");
         }
-        String text = json.isJsonPrimitive() ? json.getAsString() : json.toString();
-        Object untyped = json.isJsonPrimitive() ? Json.toJavaValue(json.getAsJsonPrimitive()) : text;
-        return EntryText.value(DeclaredValueType.parse(cache.definition(), text, untyped));
+        return json.isJsonPrimitive() ? json.getAsString() : json.toString();
+    }
+
+    private static Expiry expiryOfPut(@Nullable String ttl, Condition when) {
+        if (!"keep".equals(ttl)) {
+            return expiry(ttl);
+        }
+        if (when.holds(null)) { // a new entry would never expire
+            throw ProblemException.badRequest(
+                    "the TTL keep needs an existing entry; send If-Match with its version, or with *");
+        }
+        return Expiry.UNCHANGED;
     }
 
     private static @Nullable String timeToLiveOf(HttpRequest request) {
@@ -253,9 +288,16 @@ final class EntryRoutes {
         }
     }
 
-    private Outcome write(HttpRequest request, Condition when, Mutation then) {
-        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        return new CacheUpdater(store, cache).write(key(request, cache), when, then);
+    /** Changes an entry if it exists and meets the request's condition. */
+    private void changeExisting(HttpRequest request, CacheInfo cache, Bytes key, Mutation then) {
+        Condition when = condition(request);
+        Outcome outcome =
+                new CacheUpdater(store, cache).write(key, when.equals(Condition.ANY) ? Condition.PRESENT : when, then);
+        if (!outcome.held()) {
+            throw outcome.existed() || request.header("If-Match") != null
+                    ? preconditionFailed(outcome)
+                    : noEntry(request, key);
+        }
     }
 
     private static ProblemException preconditionFailed(Outcome outcome) {
@@ -271,7 +313,7 @@ final class EntryRoutes {
         Condition when = condition(request);
         byte[] body = request.body();
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        Mutation put = new Mutation.Put(value(request, body, cache), expiry(timeToLiveOf(request)));
+        Mutation put = new Mutation.Put(value(request, body, cache), expiryOfPut(timeToLiveOf(request), when));
         Outcome outcome = new CacheUpdater(store, cache).write(key(request, cache), when, put);
         if (!outcome.held()) {
             throw preconditionFailed(outcome);
@@ -284,12 +326,9 @@ final class EntryRoutes {
     }
 
     private AdminResponse delete(HttpRequest request) {
-        Condition when = condition(request);
-        Outcome outcome = write(request, when.equals(Condition.ANY) ? Condition.PRESENT : when, Mutation.REMOVE);
-        if (outcome.held()) {
-            return AdminResponse.noContent();
-        }
-        throw outcome.existed() || request.header("If-Match") != null ? preconditionFailed(outcome) : noEntry(request);
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
+        changeExisting(request, cache, key(request, cache), Mutation.REMOVE);
+        return AdminResponse.noContent();
     }
 
     private AdminResponse touch(HttpRequest request) {
@@ -297,18 +336,19 @@ final class EntryRoutes {
         if (ttl == null) {
             throw ProblemException.badRequest("the parameter ttl is missing: a duration, for example 10m, or never");
         }
-        if (!write(request, Condition.PRESENT, new Mutation.Touch(expiry(ttl))).held()) {
-            throw noEntry(request);
-        }
+        Mutation touch = new Mutation.Touch(expiry(ttl));
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
+        changeExisting(request, cache, key(request, cache), touch);
         return timeToLive(request);
     }
 
     private AdminResponse timeToLive(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
-        Entry entry = store.get(cache.id(), key(request, cache), level);
+        Bytes key = key(request, cache);
+        Entry entry = store.get(cache.id(), key, level);
         if (entry == null) {
-            throw noEntry(request);
+            throw noEntry(request, key);
         }
         return AdminResponse.json(Json.object("ttlMillis", millisLeft(store, entry)));
     }
@@ -320,10 +360,13 @@ final class EntryRoutes {
         Bytes from = after == null ? null : EntryText.key(EntryText.KeyType.HEX, after);
         ReadLevel level = level(request.query(LEVEL));
         long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
+        String part = request.query(KEY_CONTAINS);
         PriorityQueue<Bytes> first = new PriorityQueue<>(Comparator.reverseOrder());
         for (Iterator<Bytes> all = store.keys(cache, level); all.hasNext(); ) {
             Bytes key = all.next();
-            if (from == null || key.compareTo(from) > 0) {
+            boolean isInRange = (from == null || key.compareTo(from) > 0)
+                    && (first.size() <= limit || key.compareTo(first.element()) < 0);
+            if (isInRange && (part == null || contains(key, part))) {
                 first.add(key);
                 if (first.size() > limit + 1) {
                     first.remove();
@@ -347,6 +390,10 @@ final class EntryRoutes {
                 shown,
                 "next",
                 more ? HexFormat.of().formatHex(page.get(limit - 1).unwrap()) : null));
+    }
+
+    private static boolean contains(Bytes key, String part) {
+        return EntryText.shown(key).toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
     }
 
     private static int limit(@Nullable String text) {

@@ -292,6 +292,12 @@ class AdminIT {
 
         assertProblem(
                 port.call("DELETE", "/v1/caches/orders/entries/a", null, "If-Match", tag), 412, "version-differs");
+        assertProblem(
+                port.call("PUT", "/v1/caches/orders/entries/a/ttl?ttl=1m", "", "If-Match", tag),
+                412,
+                "version-differs");
+        assertProblem(port.call("DELETE", "/v1/caches/orders/entries", null, "If-Match", tag), 412, "version-differs");
+        assertProblem(port.call("PUT", "/v1/caches/orders/entries/a?ttl=keep", "3"), 400, "bad-request");
         String now = second.headers().firstValue("ETag").orElseThrow();
         assertThat(port.call("DELETE", "/v1/caches/orders/entries/a", null, "If-Match", now)
                         .status())
@@ -501,6 +507,10 @@ class AdminIT {
                 "/api.js", "text/javascript; charset=utf-8",
                 "/console.css", "text/css; charset=utf-8",
                 "/icon.svg", "image/svg+xml"));
+        port.server().routes().stream()
+                .map(Route::path)
+                .filter(path -> path.startsWith("/js/"))
+                .forEach(path -> types.put(path, "text/javascript; charset=utf-8"));
         for (Map.Entry<String, String> each : types.entrySet()) {
             Response got = port.get(each.getKey());
             assertThat(got.status()).isEqualTo(200);

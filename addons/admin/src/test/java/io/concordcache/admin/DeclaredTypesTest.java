@@ -105,6 +105,21 @@ class DeclaredTypesTest {
     }
 
     @Test
+    void aRequestMayNameAValueTypeThatTheCacheTakes() throws Exception {
+        String any = create(Short.class, Object.class);
+        call("PUT", any + "/entries/json?value-type=java.lang.Integer", "5");
+        call("PUT", any + "/entries/text?value-type=java.lang.Float", "5", "Content-Type", "text/plain");
+        assertThat(stored(any, "json")).isEqualTo(5);
+        assertThat(stored(any, "text")).isEqualTo(5f);
+
+        String longs = create(Short.class, Long.class);
+        for (String refused : List.of(
+                any + "/entries/k?value-type=java.io.File", longs + "/entries/k?value-type=java.lang.Integer")) {
+            AdminIT.assertProblem(port.call("PUT", "/v1/caches/" + refused, "5"), 400, "bad-request");
+        }
+    }
+
+    @Test
     void aValueOfAnotherTypeIsRefused() throws Exception {
         Map<Class<?>, String> wrong = Map.of(
                 Integer.class, "3000000000", Long.class, "1.5", Boolean.class, "\"yes\"", Double.class, "\"1e999\"");

@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -50,6 +51,28 @@ public final class DeclaredValueType {
         }
     }
 
+    /**
+     * Parses the text as the named class.
+     *
+     * @throws IllegalArgumentException if the class has no text form, the cache declares another one that has, or the text is invalid
+     */
+    public static Object parseAs(CacheDefinition cache, String type, String text) {
+        Function<String, Object> parser = PARSERS.get(type);
+        if (parser == null) {
+            throw new IllegalArgumentException(
+                    "the value type must be one of " + new TreeSet<>(PARSERS.keySet()) + ", not '" + type + "'");
+        }
+        if (isParsable(cache) && !type.equals(typeName(cache))) {
+            throw new IllegalArgumentException("cache '" + cache.name() + "' takes values of type " + typeName(cache)
+                    + ", not " + type + "; remove the entry, or store a value of that type");
+        }
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the value is not a valid " + type + "; check its syntax and range", e);
+        }
+    }
+
     private static String typeName(CacheDefinition cache) {
         return cache.attributes().getOrDefault("value-type", "");
     }
@@ -59,7 +82,7 @@ public final class DeclaredValueType {
         if (Float.isInfinite(value)) {
             throw new IllegalArgumentException("out of range");
         }
-        return value;
+        return text.startsWith("-") ? -Math.abs(value) : value; // BigDecimal has no negative zero
     }
 
     private static boolean parseBoolean(String text) {
@@ -75,7 +98,7 @@ public final class DeclaredValueType {
         if (Double.isInfinite(value)) {
             throw new IllegalArgumentException("out of range");
         }
-        return value;
+        return text.startsWith("-") ? -Math.abs(value) : value;
     }
 
     private static String limited(String number) {
