@@ -12,12 +12,31 @@ final class StaticRoutes {
     private static final String HTML = "text/html; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
+    private static final List<String> MODULES = List.of(
+            "actions",
+            "caches",
+            "charts",
+            "cluster",
+            "dom",
+            "entry-list",
+            "entry-panel",
+            "format",
+            "health",
+            "http",
+            "regions",
+            "session",
+            "tables",
+            "theme");
+
     private StaticRoutes() {}
 
     static List<Route> routes() {
         List<Route> routes = new ArrayList<>();
         add(routes, "/", "console.html", HTML);
         add(routes, "/console.js", "console.js", SCRIPT);
+        for (String module : MODULES) {
+            add(routes, "/js/" + module + ".js", "js/" + module + ".js", SCRIPT);
+        }
         add(routes, "/console.css", "console.css", "text/css; charset=utf-8");
         add(routes, "/icon.svg", "icon.svg", "image/svg+xml");
         add(routes, "/api", "api.html", HTML);
