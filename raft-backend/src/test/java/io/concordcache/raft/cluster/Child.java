@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.awaitility.Awaitility;
 
 /**
  * A child process that reads lines of {@code NUMBER COMMAND ARGUMENTS} and responds, in any order, with {@code NUMBER
@@ -147,6 +149,18 @@ public final class Child {
 
     public void signal(String signal) {
         Commands.run("kill", "-" + signal, String.valueOf(process.pid()));
+    }
+
+    /** Sends SIGSTOP, and waits until all threads have stopped. Needs Linux. */
+    void pause() {
+        signal("STOP");
+        Awaitility.await("the pause of the process")
+                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> Commands.run("ps", "-L", "-o", "state=", "-p", String.valueOf(process.pid()))
+                        .lines()
+                        .allMatch("T"::equals));
     }
 
     /** Closes the process's input and waits for its graceful exit. */

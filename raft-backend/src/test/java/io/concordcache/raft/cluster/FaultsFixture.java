@@ -2,7 +2,6 @@ package io.concordcache.raft.cluster;
 
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,16 +26,16 @@ abstract class FaultsFixture {
 
     @BeforeEach
     void start(TestInfo test) throws IOException {
-        Path logs =
-                Path.of("target", "faults", test.getTestMethod().orElseThrow().getName());
-        Disks.delete(logs);
-        Files.createDirectories(logs);
         network = new Network(4);
         members = IntStream.rangeClosed(1, 3).mapToObj(network::member).toList();
         ids = members.stream().map(Member::id).toList();
-        cluster = new Processes(directory, logs, network, members, OPERATION_TIMEOUT);
+        cluster = new Processes(directory, Processes.logDirectory(test), network, members, OPERATION_TIMEOUT);
+        prepare();
         cluster.startAll();
     }
+
+    /** Runs before the members start. */
+    void prepare() throws IOException {}
 
     @AfterEach
     void end() {

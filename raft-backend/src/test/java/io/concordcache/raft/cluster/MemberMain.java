@@ -26,23 +26,44 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A member or client process that executes commands as a {@link Child}. */
 final class MemberMain {
+    /** System property: the read lease, as a {@link Duration}. */
+    static final String READ_LEASE = "member.read-lease";
+
+    /** System property: the loopback port of a member whose advertised address is that of a proxy. */
+    static final String LISTEN_PORT = "member.listen-port";
+
+    /** System property: a directory that {@link TestCa#write} has filled. */
+    static final String TLS_DIRECTORY = "member.tls-directory";
+
+    /** 20,000 such keys just fit into one log entry. A larger command would invalidate the cache instead of its keys. */
+    private static final int BULK_KEY_BYTES = 80;
+
+    private static final int KEYS_PER_READ = 1000;
+
     private final CacheStore store;
     private long cache;
     private EntryReader near;
+    private EntryReader leased;
 
     private MemberMain(CacheStore store) {
         this.store = store;
@@ -66,9 +87,15 @@ final class MemberMain {
     }
 
     private static CacheStore open(String role, String id, List<Member> members, Path directory, Duration timeout) {
+        Map<String, Object> changes = new HashMap<>(Map.of("operationTimeout", timeout));
+        property(READ_LEASE).ifPresent(lease -> changes.put("readLease", Duration.parse(lease)));
+        Optional<TlsSettings> tls = property(TLS_DIRECTORY)
+                .map(Path::of)
+                .map(files -> TestCa.pemSettings(
+                        files.resolve("certificate.pem"), files.resolve("key.pem"), files.resolve("trust.pem")));
         if (role.equals("client")) {
-            return ClientStore.connect(
-                    RecordCopier.with(ClientSettings.of("concord", members), Map.of("operationTimeout", timeout)));
+            tls.ifPresent(files -> changes.put("tls", files));
+            return ClientStore.connect(RecordCopier.with(ClientSettings.of("concord", members), changes));
         }
         Member self = members.stream()
                 .filter(member -> member.id().equals(id))
@@ -76,13 +103,16 @@ final class MemberMain {
                 .orElseThrow();
         MemberSettings s = MemberSettings.member(
                 Durability.DISK, directory, new ClusterSettings(self, members, role.equals("join")));
-        return MemberStore.start(RecordCopier.with(
-                s.with(SecuritySettings.PLAINTEXT), // the network is isolated
-                Map.of(
-                        "operationTimeout",
-                        timeout,
-                        "snapshots.entries",
-                        1000L))); // so that a lagging member needs a snapshot
+        changes.put("snapshots.entries", 1000L); // so that a lagging member needs a snapshot
+        property(LISTEN_PORT)
+                .ifPresent(port -> changes.put("listen", new InetSocketAddress("127.0.0.1", Integer.parseInt(port))));
+        SecuritySettings security =
+                tls.map(SecuritySettings::of).orElse(SecuritySettings.PLAINTEXT); // the network is isolated
+        return MemberStore.start(RecordCopier.with(s.with(security), changes));
+    }
+
+    private static Optional<String> property(String name) {
+        return Optional.ofNullable(System.getProperty(name));
     }
 
     private static Bytes bytes(String text) {
@@ -103,6 +133,16 @@ final class MemberMain {
                             .name();
                 case "get" -> text(store.get(cache(), bytes(words[2]), ReadLevel.valueOf(words[3])));
                 case "near" -> near(words[2], ReadLevel.valueOf(words[3]), Long.parseLong(words[4]));
+                case "leased" -> leased(words[2]);
+                case "tally" -> tally(words[2], Long.parseLong(words[3]));
+                case "put-large" ->
+                    put(words[2], "x".repeat(Integer.parseInt(words[3])), Condition.ANY)
+                            .status()
+                            .name();
+                case "submit-get-and-put" -> submitGetAndPut(words[2], words[3]);
+                case "put-bulk" -> writeBulk(Integer.parseInt(words[2]), new Mutation.Put(bytes("v"), Expiry.ETERNAL));
+                case "remove-bulk" -> writeBulk(Integer.parseInt(words[2]), new Mutation.Remove());
+                case "read-bulk" -> readBulk(Integer.parseInt(words[2]));
                 case "writes" -> writes(words[2], Integer.parseInt(words[3]), Long.parseLong(words[4]));
                 case "reads" -> reads(words[2].split(","), Long.parseLong(words[3]), ReadLevel.valueOf(words[4]));
                 case "fill" -> fill(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
@@ -150,6 +190,83 @@ final class MemberMain {
         long before = near.copyHits();
         String found = text(near.get(bytes(key), level));
         return (near.copyHits() > before ? "copy " : "asked ") + found;
+    }
+
+    private synchronized EntryReader leasedReader() {
+        if (leased == null) {
+            leased = store.reader(cache(), new NearBounds(NearBounds.DEFAULT_MAX_ENTRIES, Duration.ofSeconds(1)));
+        }
+        return leased;
+    }
+
+    /** Makes a linearizable read, and reports a hit if a member had a lease, or if the near cache of a client served it. */
+    private String leased(String key) {
+        EntryReader reader = leasedReader();
+        long hits = reader.copyHits();
+        boolean hasLease =
+                store instanceof MemberStore && store.metrics().member().leased();
+        String found = text(reader.get(bytes(key), ReadLevel.LINEARIZABLE));
+        return (hasLease || reader.copyHits() > hits ? "hit " : "miss ") + found;
+    }
+
+    /** Makes linearizable reads for this duration, at least one, and counts them by result, as in {@code {failed=1, v=20}}. */
+    private String tally(String key, long millis) {
+        Map<String, Long> counts = new TreeMap<>();
+        EntryReader reader = leasedReader();
+        long end = System.nanoTime() + millis * 1_000_000;
+        do {
+            try {
+                counts.merge(text(reader.get(bytes(key), ReadLevel.LINEARIZABLE)), 1L, Long::sum);
+            } catch (StoreException e) {
+                counts.merge("failed", 1L, Long::sum);
+            }
+        } while (System.nanoTime() - end < 0);
+        return counts.toString();
+    }
+
+    /** Sends the write without waiting for its outcome. */
+    private String submitGetAndPut(String key, String value) {
+        var unused = store.submit(new Command.Write(
+                cache(),
+                bytes(key),
+                Condition.ANY,
+                new Mutation.Put(bytes(value), Expiry.ETERNAL),
+                Command.Returning.VALUE_BEFORE,
+                0));
+        return "ok";
+    }
+
+    private static List<Bytes> bulkKeys(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(Integer::toString)
+                .map(number -> bytes("0".repeat(BULK_KEY_BYTES - number.length()) + number))
+                .toList();
+    }
+
+    /** Changes this many long keys in one command. */
+    private String writeBulk(int count, Mutation mutation) {
+        long id = cache();
+        var unused = store.executeAll(new Command.Batch(
+                id,
+                bulkKeys(0, count).stream()
+                        .map(key -> new Command.Write(id, key, Condition.ANY, mutation))
+                        .toList()));
+        return "ok";
+    }
+
+    /** Reads the keys of {@link #writeBulk} on a client; returns how many it found, and how many reads were hits. */
+    private String readBulk(int count) {
+        EntryReader reader = leasedReader();
+        long hits = reader.copyHits();
+        long found = 0;
+        for (int from = 0; from < count; from += KEYS_PER_READ) {
+            List<Bytes> keys = bulkKeys(from, Math.min(count, from + KEYS_PER_READ));
+            List<Entry> entries = Objects.requireNonNullElseGet(
+                    reader.getAll(keys, ReadLevel.LINEARIZABLE),
+                    () -> store.getAll(cache(), keys, ReadLevel.LINEARIZABLE));
+            found += entries.stream().filter(Objects::nonNull).count();
+        }
+        return "found=" + found + " hits=" + (reader.copyHits() - hits);
     }
 
     private synchronized long cache() {

@@ -84,6 +84,28 @@ public final class Network implements AutoCloseable {
         ip(arguments.toArray(new String[0]));
     }
 
+    /** Limits the TCP buffers of all hosts, so that a test need not depend on how far the kernel lets them grow. */
+    void limitSocketBuffers(int bytes) {
+        String sizes = "4096 " + bytes + " " + bytes;
+        hosts.forEach(host -> run(host, "sysctl", "net.ipv4.tcp_rmem=" + sizes, "net.ipv4.tcp_wmem=" + sizes));
+    }
+
+    /** Returns the open connections between two hosts on which at least this many bytes have yet to be delivered. */
+    List<String> stalledConnections(int from, int to, int bytes) {
+        return run("m" + from, "ss", "-Htn", "state", "established", "dst", address(to))
+                .lines()
+                .map(line -> line.strip().split("\\s+")) // receive queue, send queue, local address, peer
+                .filter(columns -> Integer.parseInt(columns[1]) >= bytes)
+                .map(columns -> columns[2] + " to " + columns[3])
+                .toList();
+    }
+
+    private String run(String host, String... arguments) {
+        List<String> command = new ArrayList<>(in(host));
+        command.addAll(List.of(arguments));
+        return Commands.run(command);
+    }
+
     void cut(String host) {
         ip("-n", name + "bridge", "link", "set", host, "down");
     }

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.TestInfo;
 
-/** Runs members and clients as processes, each in its own network namespace. Closing it kills them. */
+/** Runs members and clients as processes, each in its own network namespace or all on loopback. Closing it kills them. */
 final class Processes implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -30,9 +31,22 @@ final class Processes implements AutoCloseable {
     private final List<Member> members;
     private final long timeoutMillis;
     private final Map<String, Child> nodes = new TreeMap<>();
+    private final Map<String, Options> options = new TreeMap<>();
     private String heap = "256m";
 
-    /** @param logs a directory that is kept for diagnosis */
+    /** How one process is started. A change applies to its next start. */
+    static final class Options {
+        /** The system properties that {@link MemberMain} reads. */
+        final Map<String, Object> properties = new TreeMap<>();
+
+        final Map<String, String> environment = new TreeMap<>();
+        String classPath = System.getProperty("java.class.path");
+    }
+
+    /**
+     * @param logs a directory that is kept for diagnosis
+     * @param network null for loopback
+     */
     Processes(Path parent, Path logs, Network network, List<Member> members, long timeoutMillis) {
         this.parent = parent;
         this.logs = logs;
@@ -41,9 +55,21 @@ final class Processes implements AutoCloseable {
         this.timeoutMillis = timeoutMillis;
     }
 
+    /** Returns an empty directory for the logs of a test. */
+    static Path logDirectory(TestInfo test) throws IOException {
+        Path logs =
+                Path.of("target", "faults", test.getTestMethod().orElseThrow().getName());
+        Disks.delete(logs);
+        return Files.createDirectories(logs);
+    }
+
     /** Sets {@code -Xmx} for the processes that start from now on. */
     void heap(String size) {
         heap = size;
+    }
+
+    Options options(String id) {
+        return options.computeIfAbsent(id, unused -> new Options());
     }
 
     /** Writes a value, retrying until it is acknowledged. The key must have no concurrent writers. */
@@ -54,6 +80,15 @@ final class Processes implements AutoCloseable {
     /** Returns the first value that a linearizable read yields. */
     String get(String by, String key) {
         return retry(by, "get " + key + " LINEARIZABLE");
+    }
+
+    /** Reads a key until the process serves this value under a lease, without a request. */
+    void awaitHit(String by, String key, String value) {
+        await("a hit on " + by)
+                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .untilAsserted(() -> assertThat(node(by).ask("leased " + key)).isEqualTo("hit " + value));
     }
 
     /** Repeats an idempotent command while the store is unavailable, and returns the last response. */
@@ -82,19 +117,20 @@ final class Processes implements AutoCloseable {
     }
 
     private Child startAt(String host, String role, String id, List<Member> list) {
-        List<String> command = new ArrayList<>(network.in(host));
-        command.addAll(Jvm.command(
-                "-Xmx" + heap,
-                "-XX:+UseSerialGC",
+        List<String> command = new ArrayList<>(network == null ? List.of() : network.in(host));
+        Options own = options(id);
+        command.addAll(Jvm.command("-Xmx" + heap, "-XX:+UseSerialGC"));
+        own.properties.forEach((name, value) -> command.add("-D" + name + "=" + value));
+        command.addAll(List.of(
                 "-cp",
-                System.getProperty("java.class.path"),
+                own.classPath,
                 MemberMain.class.getName(),
                 role,
                 id,
                 list.stream().map(Member::toString).collect(Collectors.joining(",")),
                 directory(id).toString(),
                 String.valueOf(timeoutMillis)));
-        Child node = Child.start(command, log(id), Map.of());
+        Child node = Child.start(command, log(id), own.environment);
         nodes.put(id, node);
         return node;
     }
@@ -122,6 +158,15 @@ final class Processes implements AutoCloseable {
                 .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
                 .pollDelay(Duration.ZERO)
                 .until(this::reportedLeader, Objects::nonNull);
+    }
+
+    /** Transfers leadership to this member, unless it has it. */
+    void makeLeader(String id) {
+        await(id + " as the leader")
+                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .pollDelay(Duration.ZERO)
+                .until(() ->
+                        leader().equals(id) || node(id).ask("transfer " + id).equals("ok"));
     }
 
     private String reportedLeader() {
