@@ -123,7 +123,7 @@ class ReadmeTest {
                 Caching.getCachingProvider().getCacheManager(URI.create("concord:file:" + file), null)) {
             String settings = manager.unwrap(ConcordCacheManager.class).describeSettings();
             assertThat(settings)
-                    .contains("durability = disk", "caches.default.max-entries = 50000", "time-to-live = 30m");
+                    .contains("durability = fsync", "caches.default.max-entries = 50000", "time-to-live = 30m");
             manager.createCache("sessions.web", new MutableConfiguration<>()).put("k", "v");
         }
     }
