@@ -18,6 +18,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.ShardClients;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.SecuritySettings;
@@ -466,9 +468,11 @@ class AccessControlIT {
         TestCa authority = new TestCa("authority");
         TlsSettings own = authority.write(directory.resolve("mutual"), authority.issue("m1", "127.0.0.1"));
         TlsSettings ops = authority.write(directory.resolve("ops"), authority.issue("ops"));
+        // A server opens the port on a router, and an application on its member.
         try (MemberStore store = startMember(SecuritySettings.of(own));
+                RoutingStore router = new RoutingStore(store, ShardClients.connectorOf(MemberSettings.memory()));
                 AdminServer server =
-                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), optional(own), null));
+                        AdminServer.start(router, AdminSettings.of(AdminPortFixture.anyPort(), optional(own), null));
                 AdminServer plain =
                         AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), null, null))) {
             for (AdminServer port : List.of(server, plain)) {

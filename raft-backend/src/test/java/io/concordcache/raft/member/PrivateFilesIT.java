@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,17 @@ class PrivateFilesIT extends FilesFixture {
         }
         assertThat(mode(directory())).isEqualTo("rwx------");
         assertThat(mode(backup)).isEqualTo("rw-------");
+    }
+
+    @Test
+    void theLogAndTheSnapshotsArePrivate() {
+        stopped(alone(50));
+
+        for (String kind : List.of("log_", "snapshot.")) {
+            assertThat(files(directory(), kind))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(mode(file)).as("%s", file).isEqualTo("rw-------"));
+        }
     }
 
     @Test

@@ -12,17 +12,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member changes no file that it has not created, and lets no other user read the files with entries. */
+/** A member changes no file that it has not created. */
 @Timeout(120)
 class UsersFilesIT extends FilesFixture {
     private static final String CONTENT = "the user's";
@@ -88,19 +85,5 @@ class UsersFilesIT extends FilesFixture {
         }
 
         assertThat(file).hasContent(CONTENT);
-    }
-
-    @Test
-    @DisabledOnOs(OS.WINDOWS)
-    void onlyTheOwnerCanReadTheLogAndTheSnapshots() {
-        stopped(alone(50));
-
-        for (String kind : List.of("log_", "snapshot.")) {
-            assertThat(files(directory(), kind))
-                    .isNotEmpty()
-                    .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                            .as("%s", file)
-                            .isEqualTo("rw-------"));
-        }
     }
 }
