@@ -245,6 +245,7 @@
     <!-- the last version for Java 17 -->
     <derby.version>10.16.1.1</derby.version>
     <ehcache.version>3.12.0</ehcache.version>
+    <lincheck.version>3.7</lincheck.version>
     <errorprone.version>2.42.0</errorprone.version>
     <gson.version>2.15.0</gson.version>
     <hamcrest.version>3.0</hamcrest.version>

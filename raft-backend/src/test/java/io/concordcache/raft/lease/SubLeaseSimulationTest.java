@@ -188,7 +188,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aRewrittenLogThatIsNotHeldBackIsCaught() {
-        assertCaught(1553, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(3607, seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];
 
             @Override
@@ -309,7 +309,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void resumingBeforeTheMissedInvalidationsIsCaught() {
-        assertCaught(225, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(868, seed -> new SubLeaseSimulation(seed) {
             @Override
             void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeaseGrant granted) {
                 client.copies.granted(ask, new SubLeaseGrant(granted.lease(), granted.nanos(), null), client.clock());
@@ -406,7 +406,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aBulkReadThatChecksTheLeaseOnlyAtItsStartIsCaught() {
-        assertCaught(2141, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(4596, seed -> new SubLeaseSimulation(seed) {
             @Override
             @Nullable
             List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {

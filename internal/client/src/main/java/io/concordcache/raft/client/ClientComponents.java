@@ -109,7 +109,10 @@ final class ClientComponents {
         HitReporter reporter = new HitReporter(servers, channels, scheduler);
         lease = settings.readLease().isZero()
                 ? null
-                : new ClientLease(servers, channels, settings, counters, reporter, scheduler);
+                : new ClientLease(new ClientLeaseHost(servers, channels, reporter), settings, counters, scheduler);
+        if (lease != null) {
+            lease.releaseAtExit();
+        }
         prefersLeader = home == null ? new AtomicBoolean() : home.prefersLeader;
         leaderPreference = lease == null ? null : new LeaderPreference(servers, channels, lease, prefersLeader);
         joined = new ReadBatcher(

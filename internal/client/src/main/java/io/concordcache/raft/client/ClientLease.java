@@ -50,11 +50,9 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
-    private final ServerPool servers;
-    private final MemberChannels channels;
+    private final Host host;
     private final long longest;
     private final ClientCounters counters;
-    private final HitReporter reporter;
     private final ScheduledExecutorService scheduler;
     private final RecentReads reads = new RecentReads();
     private final String name = UUID.randomUUID().toString();
@@ -85,22 +83,40 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         RESUMABLE
     }
 
+    /** The rest of the client, as its lease needs it. No method blocks. */
+    interface Host {
+        /** See {@link ServerPool#current}. */
+        Member current();
+
+        /** See {@link ServerPool#use}. */
+        boolean use(Member member);
+
+        /** See {@link ServerPool#failOver}. */
+        void failOver(Member failed);
+
+        boolean isInOutage();
+
+        CompletableFuture<Response> call(Member member, Request request, Duration timeout);
+
+        /** Returns the hits that a renewal reports. */
+        Request.AccessSample takeHits();
+
+        /** Returns the time of the {@link LeaseClock}. */
+        long nanos();
+    }
+
     /** @param settings their read lease must not be zero */
-    ClientLease(
-            ServerPool servers,
-            MemberChannels channels,
-            ClientSettings settings,
-            ClientCounters counters,
-            HitReporter reporter,
-            ScheduledExecutorService scheduler) {
+    ClientLease(Host host, ClientSettings settings, ClientCounters counters, ScheduledExecutorService scheduler) {
+        this.host = host;
         this.scheduler = scheduler;
-        this.reporter = reporter;
         this.counters = counters;
-        this.servers = servers;
-        this.channels = channels;
         this.longest = settings.readLease().toNanos();
         this.keepAliveNanos = TimeUnit.NANOSECONDS.convert(settings.readLeaseKeepAlive());
         this.copies = new LeasedNearCache(TIMEOUT.toNanos());
+    }
+
+    /** Releases the lease when the JVM exits, unless it was closed before. */
+    void releaseAtExit() {
         if (!ExitHook.add(this)) {
             keepAliveNanos = 0;
         }
@@ -145,8 +161,8 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     }
 
     private void keepAlive() {
-        long now = LeaseClock.nanos();
-        if (reads.anyWithin(keepAliveNanos, now) && !servers.isInOutage()) {
+        long now = host.nanos();
+        if (reads.anyWithin(keepAliveNanos, now) && !host.isInOutage()) {
             renewIfDue(now);
         }
     }
@@ -163,23 +179,23 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
      * Called before a read goes to a member.
      */
     CompletableFuture<?> acquire() {
-        Member current = servers.current();
+        Member current = host.current();
         Member before = grantor.get();
         if (before != null && !isGrantor(current) && grantor.compareAndSet(before, current)) {
             release(before);
         }
-        long now = LeaseClock.nanos();
+        long now = host.nanos();
         renewIfDue(now);
         return copies.isLeasedAt(now) || refusals.get() >= MAX_AWAITED_REFUSALS ? DONE : lastRequest;
     }
 
     private void send(LeasedNearCache.LeaseRequest ask) {
-        Member asked = servers.current();
+        Member asked = host.current();
         boolean isOther = !isGrantor(asked);
         Member before = grantor.getAndSet(asked);
         if (before != null && isOther) {
             release(before);
-            renewIfDue(LeaseClock.nanos());
+            renewIfDue(host.nanos());
             return;
         }
         if (!copies.isLeasedAt(ask.since()) && wasLeased.getAndSet(false)) {
@@ -196,17 +212,17 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private CompletableFuture<Response> request(Member asked, long lease) {
         Request basic = new Request.Lease(name, lease);
         if (protocol == Protocol.BASIC) {
-            return channels.call(asked, basic, TIMEOUT);
+            return host.call(asked, basic, TIMEOUT);
         }
         long hits = counters.localHits();
         Request resumable = new Request.ResumableLease(
-                name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)), reporter.takeForRenewal());
-        return channels.call(asked, resumable, TIMEOUT).thenCompose(response -> {
+                name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)), host.takeHits());
+        return host.call(asked, resumable, TIMEOUT).thenCompose(response -> {
             boolean isOlder = ResponseMapper.isNotUnderstood(response);
             if (isGrantor(asked)) {
                 protocol = isOlder ? Protocol.BASIC : Protocol.RESUMABLE;
             }
-            return isOlder ? channels.call(asked, basic, TIMEOUT) : CompletableFuture.completedFuture(response);
+            return isOlder ? host.call(asked, basic, TIMEOUT) : CompletableFuture.completedFuture(response);
         });
     }
 
@@ -215,13 +231,13 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
      * one, and is kept if it grants none.
      */
     CompletableFuture<Boolean> moveTo(Member next) {
-        long since = LeaseClock.nanos();
+        long since = host.nanos();
         if (!copies.isLeasedAt(since)) {
-            return CompletableFuture.completedFuture(servers.use(next));
+            return CompletableFuture.completedFuture(host.use(next));
         }
         Request request =
                 new Request.ResumableLease(name, SubLeaseGrant.NO_LEASE, 0, new Request.AccessSample(Map.of()));
-        return channels.call(next, request, TIMEOUT)
+        return host.call(next, request, TIMEOUT)
                 .thenApply(response -> response instanceof Response.LeaseGrant granted
                         && granted.lease() != SubLeaseGrant.NO_LEASE
                         && adopt(next, granted, since));
@@ -229,9 +245,9 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** A read that races with this may release the new lease, and then requests another. */
     private boolean adopt(Member next, Response.LeaseGrant granted, long since) {
-        long now = LeaseClock.nanos();
+        long now = host.nanos();
         long nanos = Math.min(granted.nanos(), longest);
-        if (now - since >= nanos || !servers.use(next)) {
+        if (now - since >= nanos || !host.use(next)) {
             sendRelease(next, granted.lease());
             return false;
         }
@@ -250,7 +266,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     private void sendRelease(@Nullable Member to, long ended) {
         if (to != null && ended != SubLeaseGrant.NO_LEASE) {
-            lastRelease = channels.call(to, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
+            lastRelease = host.call(to, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
         }
     }
 
@@ -262,7 +278,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** Returns the request to another member that replaces a failed one, or a completed future. */
     private CompletableFuture<?> onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, Response response) {
-        long now = LeaseClock.nanos();
+        long now = host.nanos();
         if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeaseGrant.NO_LEASE;
             long nanos = isLease ? Math.min(granted.nanos(), longest) : granted.nanos();
@@ -279,7 +295,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
             copies.granted(ask, new SubLeaseGrant(SubLeaseGrant.NO_LEASE, pause, null), now);
         } else {
             copies.failed(ask, now);
-            servers.failOver(asked);
+            host.failOver(asked);
         }
         if (copies.isLeasedAt(now)) {
             onLeased(now);
@@ -289,7 +305,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         if (!ResponseMapper.isAccessDenied(response)) {
             scheduleKeepAlive(now);
         }
-        return isAwaited && !isGrantor(servers.current()) ? acquire() : DONE;
+        return isAwaited && !isGrantor(host.current()) ? acquire() : DONE;
     }
 
     @Override
@@ -304,7 +320,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     }
 
     private void acknowledge(Member from, Response.Invalidate drop, boolean served) {
-        var unused = channels.call(from, new Request.InvalidationAck(drop.lease(), drop.number(), served), TIMEOUT);
+        var unused = host.call(from, new Request.InvalidationAck(drop.lease(), drop.number(), served), TIMEOUT);
     }
 
     @Override
@@ -318,7 +334,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     @Override
     public Runnable finish() {
         keepAliveNanos = 0;
-        boolean isHeld = copies.isLeasedAt(LeaseClock.nanos());
+        boolean isHeld = copies.isLeasedAt(host.nanos());
         release(grantor.get());
         CompletableFuture<?> released = isHeld ? lastRelease : DONE;
         return () -> {
