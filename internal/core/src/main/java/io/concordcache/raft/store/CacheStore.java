@@ -249,8 +249,9 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
-     * Subscribes to the changes of a cache. The listener is called in log order on the thread that applies the log, so
-     * it must return quickly and must not call the store. It receives every change applied after this method returns.
+     * Subscribes to the changes of a cache. The listener is called in log order on a thread that applies or replicates
+     * the log, so it must return quickly and must not call the store. It receives every change applied after this method
+     * returns, once no linearizable read can return an older value.
      */
     Subscription subscribe(long cacheId, ChangeListener listener);
 

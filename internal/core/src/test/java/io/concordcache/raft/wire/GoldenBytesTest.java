@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * snapshots. {@code messages-0.3.0.txt} and the log entries and snapshots of level 2 hold the bytes of commit e16e0ba6;
  * {@code messages-0.4.0.txt} and those of level 3 hold the bytes of commit 740286a3; {@code messages-0.5.0.txt} and those
  * of level 4 the bytes of commit ca1264cb; {@code messages-0.6.0.txt} those of commit 8cfa072e, which adds no level.
- * {@code messages-0.7.0.txt} holds the messages that 0.7.0 adds.
+ * {@code messages-0.7.0.txt} holds the messages that 0.7.0 (commit eaa78c9f) adds.
  */
 class GoldenBytesTest {
     static final List<String> SNAPSHOTS = List.of(
