@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
@@ -9,6 +8,7 @@ import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;

@@ -378,7 +378,7 @@ final class MemberComponents {
     }
 
     private boolean peersAllowLease() {
-        return peerReleases != null && peerReleases.allowsLease(otherMembers());
+        return peerReleases != null && peerReleases.allowsLease(otherMembers(), statusReporter.leader());
     }
 
     /** Finds out whether the other members are upgraded. Call it while this member is in the configuration. */
@@ -593,8 +593,9 @@ final class MemberComponents {
         @Override
         public void loaded(CacheState state, long index) {
             ChangeCursor snapshot = new ChangeCursor(clusterId(), index, state.lastStamp(), 0);
-            events.skipTo(snapshot);
-            registrations.listeners().skipTo(snapshot, peerHistories::read);
+            if (events.skipTo(snapshot)) {
+                registrations.listeners().skipTo(snapshot, peerHistories::read);
+            }
             resumableStreams.applied(index, index);
         }
 

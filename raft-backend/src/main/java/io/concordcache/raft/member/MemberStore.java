@@ -322,7 +322,9 @@ public final class MemberStore implements InstrumentedStore {
         if (components().cluster != null) {
             components().watches.add(cacheId);
         }
-        return registrations.listeners().add(cacheId, listener);
+        Subscription subscription = registrations.listeners().add(cacheId, listener);
+        components().history.awaitStable(); // the listener lacks the applied changes, so later reads must see them
+        return subscription;
     }
 
     @Override

@@ -38,6 +38,9 @@ public final class ChangeHistory {
     /** A page has at most this size, unless it is one change, so that a client with a small heap can receive it. */
     private static final int PAGE_BYTES = 256 << 10;
 
+    /** Below the timeout of another member's request for changes. */
+    private static final long STABLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
+
     private static final int MAX_CHECKPOINTS = 256;
     private static final int BATCH_OVERHEAD = 176;
     private static final int CHANGE_OVERHEAD = 48;
@@ -188,6 +191,7 @@ public final class ChangeHistory {
     /** Lets readers have the changes up to this log index. Returns whether it has woken a reader. */
     public synchronized boolean advanceStable(long stable) {
         stableIndex = stable;
+        notifyAll();
         boolean hasWoken = false;
         for (WatchedCache cache : withheld) {
             cache.readers.forEach(Reader::wake);
@@ -195,6 +199,24 @@ public final class ChangeHistory {
         }
         withheld.removeIf(cache -> cache.batches.higherKey(stable) == null);
         return hasWoken;
+    }
+
+    /**
+     * Waits until the entries that are applied now are stable, for about one default lease at most. Does not wait on a member that has
+     * not heard from a leader since its start.
+     */
+    public synchronized void awaitStable() {
+        long applied = index;
+        long deadline = System.nanoTime() + STABLE_WAIT_NANOS;
+        try {
+            for (long left = STABLE_WAIT_NANOS;
+                    left > 0 && stableIndex >= 0 && stableIndex < applied;
+                    left = deadline - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void record(long entryIndex, long entryStamp, List<Change> changes) {

@@ -57,12 +57,14 @@ public final class EventPublisher {
         }
     }
 
-    /** Continues after a snapshot. The caller then lets the {@link LocalListeners} fetch the changes that they lack. */
-    public synchronized void skipTo(ChangeCursor snapshot) {
-        if (snapshot.index() > appliedIndex) {
-            appliedIndex = snapshot.index();
-            unstable.clear();
+    /** Continues after a snapshot. Returns whether it skips entries, whose changes the {@link LocalListeners} must then fetch. */
+    public synchronized boolean skipTo(ChangeCursor snapshot) {
+        if (snapshot.index() <= appliedIndex) {
+            return false;
         }
+        appliedIndex = snapshot.index();
+        unstable.clear();
         history.skipTo(snapshot.index(), snapshot.stamp());
+        return true;
     }
 }

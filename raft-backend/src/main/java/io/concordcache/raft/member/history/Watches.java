@@ -72,6 +72,7 @@ public final class Watches {
             return new Response.Watched(history.watched());
         }
         if (request instanceof Request.ReadChanges read) {
+            history.awaitStable(); // the caller takes a page without changes for a gap
             Response.ChangePage page =
                     history.isInLog(read.after()) ? history.read(read.cacheId(), read.after(), read.until()) : null;
             return page != null && page.end().isAfter(read.after()) ? page : new Response.Done();

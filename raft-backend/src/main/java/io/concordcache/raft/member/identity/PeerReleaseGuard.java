@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -30,20 +31,27 @@ public final class PeerReleaseGuard {
     private final Map<String, Boolean> upgraded = new ConcurrentHashMap<>();
 
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     public PeerReleaseGuard(IdentityFile identity, MemberChannels channels) {
         this.identity = identity;
         this.channels = channels;
     }
 
-    /** Returns whether a lease is safe beside these other members. Does not block. */
-    public boolean allowsLease(List<Member> peers) {
-        return identity.isNew() || areUpgraded(peers);
+    /**
+     * Returns whether a lease is safe beside these other members. Does not block.
+     *
+     * @param leader must have responded itself, because the identity file outlives a rollback; null if it is unknown
+     */
+    public boolean allowsLease(List<Member> peers, @Nullable Member leader) {
+        List<Member> mayLead = leader == null
+                ? peers
+                : peers.stream().filter(peer -> peer.id().equals(leader.id())).toList();
+        return identity.isNew() || (areUpgraded(peers, identity.hasUpgradedPeers()) && areUpgraded(mayLead, false));
     }
 
-    private boolean areUpgraded(List<Member> peers) {
-        boolean assumed = identity.hasUpgradedPeers();
-        return peers.stream().allMatch(peer -> upgraded.getOrDefault(peer.id(), assumed));
+    private boolean areUpgraded(List<Member> peers, boolean ifSilent) {
+        return peers.stream().allMatch(peer -> upgraded.getOrDefault(peer.id(), ifSilent));
     }
 
     /** Asks those of the other members that are not known to be upgraded, and stores what is known. Call it repeatedly. */
@@ -53,7 +61,7 @@ public final class PeerReleaseGuard {
                 .filter(peer -> !upgraded.getOrDefault(peer.id(), false) && asked.add(peer.id()))
                 .forEach(this::ask);
         try {
-            identity.setUpgradedPeers(areUpgraded(peers));
+            identity.setUpgradedPeers(areUpgraded(peers, identity.hasUpgradedPeers()));
         } catch (IOException e) {
             LOG.debug("cannot record the releases of the other members", e);
         }
@@ -66,19 +74,18 @@ public final class PeerReleaseGuard {
                             ? known.versions().get(peer.id())
                             : null;
                     if (release != null) {
-                        record(peer, release);
+                        upgraded.put(peer.id(), !OLDER_RELEASES.contains(release));
+                    }
+                    if (!identity.isNew()
+                            && !areUpgraded(List.of(peer), identity.hasUpgradedPeers())
+                            && reported.add(peer.id())) {
+                        LOG.info(
+                                "Member {} {}. Until it reports release 0.8.0 or newer, or is removed, this member takes no read"
+                                        + " lease, and its reads ask a quorum",
+                                peer,
+                                release == null ? "has not reported its release" : "runs release " + release);
                     }
                     asked.remove(peer.id());
                 });
-    }
-
-    private void record(Member peer, String release) {
-        boolean isUpgraded = !OLDER_RELEASES.contains(release);
-        if (upgraded.put(peer.id(), isUpgraded) == null && !isUpgraded && !identity.isNew()) {
-            LOG.info(
-                    "Member {} runs release {}. Until it is upgraded, this member takes no read lease, and its reads ask a quorum",
-                    peer,
-                    release);
-        }
     }
 }

@@ -109,6 +109,9 @@ public final class ResumableStreams {
         check(stream, check); // checkAll may have run since the request was authorized
         sink.onCancel(stream::close);
         sink.onReady(stream::flush);
+        if (after == null) {
+            history.awaitStable(); // the stream lacks the applied changes, so later reads must see them
+        }
         stream.begin();
     }
 
