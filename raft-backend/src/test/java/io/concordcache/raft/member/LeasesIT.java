@@ -70,6 +70,23 @@ class LeasesIT {
         }
     }
 
+    /** The member that is down cannot report its release, so the restarted one must remember it. */
+    @Test
+    void aRestartedMemberTakesALeaseWhileAnotherIsDown() throws Exception {
+        try (LocalCluster cluster = start(Duration.ofSeconds(1))) {
+            long cache = create(cluster.store("m1"));
+            cluster.stop("m3");
+            cluster.stop("m2");
+
+            MemberStore restarted = cluster.startMember(cluster.members().get(1));
+
+            await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
+                assertThat(get(restarted, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("none");
+                return isHeld(restarted);
+            });
+        }
+    }
+
     @Test
     void aLeaseIsRenewedOnlyWhileReadsArrive() throws Exception {
         Duration lease = Duration.ofMillis(600);

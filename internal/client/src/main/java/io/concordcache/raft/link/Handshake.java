@@ -89,8 +89,8 @@ public final class Handshake {
                         + "); renew it as docs/security.md#renewing-certificates describes";
             }
         }
-        return failure.getMessage() + "; check that both sides use TLS, that each trusts the certificate of the other"
-                + " (tls.trust), that none has expired, and that the member's is for this host";
+        return failure.getMessage() + "; check that both sides use TLS, that this side has a certificate"
+                + " (tls.certificate), that each trusts the certificate of the other (tls.trust), that none has expired, and that the member's is for this host";
     }
 
     /** Confirms to the connecting side that its certificate was accepted. */

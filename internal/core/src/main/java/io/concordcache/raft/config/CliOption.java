@@ -37,11 +37,14 @@ public record CliOption(
         String unit = setting.type().unit();
         String about = setting.description().split("[.:;]( |$)", 2)[0].replace("`", "");
         String allowed = unit.equals("word") ? setting.type().allowed() + "; " : "";
+        String shownDefault = key.equals(StorageSettingTable.DURABILITY.key())
+                ? "memory, or with --directory fsync for one voter and disk for more"
+                : setting.shownDefault();
         return new CliOption(
                 key,
                 names,
                 label(unit),
-                about + " (" + allowed + "default " + setting.shownDefault() + "; " + Setting.variable(key) + ")",
+                about + " (" + allowed + "default " + shownDefault + "; " + Setting.variable(key) + ")",
                 unit.equals("switch"),
                 setting.type().list());
     }
