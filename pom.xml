@@ -88,7 +88,7 @@
     <!-- Set by -Pcoverage. -->
     <coverage.agent/>
 
-    <!-- The public API: these types and their nested types. Javadoc shows it, japicmp checks it. -->
+    <!-- The public API: these types and their nested types. The Javadoc shows only these. -->
     <api>
       io.concordcache.admin.AdminServer
       io.concordcache.admin.AdminSettings
@@ -948,89 +948,6 @@
         <module>benchmarks/peers</module>
       </modules>
     </profile>
-    <!-- compares the public API with the previous release, which faults/previous builds first -->
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.25.4</version>
-            <executions>
-              <execution>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <!-- unpublished modules have no API -->
-              <skip>${maven.deploy.skip}</skip>
-              <oldVersion>
-                <file>
-                  <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${project.artifactId}.jar</path>
-                </file>
-              </oldVersion>
-              <newVersion>
-                <file>
-                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
-                </file>
-              </newVersion>
-              <parameter>
-                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-                <onlyModified>true</onlyModified>
-                <accessModifier>protected</accessModifier>
-                <includeExclusively>true</includeExclusively>
-                <includes>${api.names}</includes>
-                <!-- internal, because they return internal types (docs/api.md) -->
-                <excludes>
-                  <exclude>io.concordcache.raft.store.CacheStore#exportSlots(long,long,io.concordcache.raft.core.Bytes)</exclude>
-                  <exclude>io.concordcache.raft.store.CacheStore#roleClears()</exclude>
-                  <exclude>io.concordcache.raft.store.CacheStore#shardState()</exclude>
-                  <exclude>io.concordcache.raft.store.CacheStore#slotsByShard(long)</exclude>
-                  <exclude>io.concordcache.raft.store.CacheStore#sqlChanges()</exclude>
-                </excludes>
-                <!-- The old jar is loaded with the new sibling modules, whose internal classes may have moved. -->
-                <ignoreMissingClassesByRegularExpressions>
-                  <pattern>io\.concordcache\..*</pattern>
-                </ignoreMissingClassesByRegularExpressions>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-              </parameter>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- for "tests/run compatibility": the test classes of the previous release replace those of each module -->
-    <profile>
-      <id>compatibility</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <phase>integration-test</phase>
-                <configuration>
-                  <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
-                  <testClassesDirectory>${compatibility.tests}/${project.artifactId}</testClassesDirectory>
-                  <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/target/excluded</excludesFile>
-                  <reportsDirectory>${maven.multiModuleProjectDirectory}/tests/compatibility/target/${project.artifactId}</reportsDirectory>
-                  <!-- many tests wait for elections and timeouts -->
-                  <forkCount>2</forkCount>
-                  <!-- CompatibilityCheck evaluates the reports -->
-                  <testFailureIgnore>true</testFailureIgnore>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- the console in a browser; needs Chromium -->
     <profile>
       <id>console</id>
@@ -1185,7 +1102,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Translates the property "api" for japicmp (a.B,a.C) and for Javadoc (a/B.java,a/package-info.java,…). -->
+      <!-- Translates the property "api" for Javadoc: a.B becomes a/B.java,a/package-info.java. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

@@ -362,32 +362,6 @@
         <forkCount>2</forkCount>
       </properties>
     </profile>
-    <!-- earlier releases ran all of their tests only with the oldest Spring Boot -->
-    <profile>
-      <id>compatibility</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <additionalClasspathDependencies combine.self="override"/>
-                  <classpathDependencyExcludes combine.self="override">
-                    <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
-                    <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-                    <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
-                    <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
-                    <classpathDependencyExclude>org.hibernate.orm:hibernate-jcache</classpathDependencyExclude>
-                  </classpathDependencyExcludes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 
   <build>

@@ -22,7 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the API check builds the previous release
+          fetch-depth: 0 # the upgrade tests build the previous release
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -26,24 +26,6 @@
     </dependency>
   </dependencies>
 
-  <profiles>
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- no API types -->
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
-
   <build>
     <plugins>
       <plugin>

@@ -25,20 +25,6 @@
   </dependencies>
 
   <profiles>
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- public repositories require sources and Javadoc even for a jar without classes -->
     <profile>
       <id>release</id>

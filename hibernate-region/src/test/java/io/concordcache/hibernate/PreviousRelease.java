@@ -45,7 +45,7 @@ public final class PreviousRelease implements AutoCloseable {
         List<String> output = build.inputReader().lines().toList();
         assertThat(build.waitFor()).as("%s", output).isZero();
         return Stream.of("hibernate-region", "raft-backend", "client", "core", "serialization")
-                .map(module -> Path.of(output.get(output.size() - 1), "api", "concord-" + module + ".jar"))
+                .map(module -> Path.of(output.get(output.size() - 1), "modules", "concord-" + module + ".jar"))
                 .filter(Files::exists) // older releases lack some
                 .toList();
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The command {@code tests/run inventory}: fails unless the reports show every test of a tier. */
 public final class InventoryCheck {
@@ -62,13 +61,7 @@ public final class InventoryCheck {
                     .map(Map.Entry::getKey)
                     .forEach(tests::add);
         }
-        // The tests of earlier releases have the same names. The long tier keeps copies of their reports under each
-        // step.
-        Set<TestId> executed = TestReports.executed(reports).stream()
-                .filter(execution ->
-                        !execution.report().toUri().getPath().contains("/" + CompatibilityCheck.REPORTS + "/"))
-                .map(TestReports.Execution::test)
-                .collect(Collectors.toSet());
+        Set<TestId> executed = TestReports.executed(reports);
         tests.stream()
                 .filter(test -> !executed.contains(test))
                 .map(TestId::toString)

@@ -1,7 +1,6 @@
 /**
  * Finds tests that no command runs. It compares the compiled test classes with the reports of a real run, so it needs
- * no model of the build's includes, excludes, profiles and conditions. Also evaluates the reports of the previous
- * release's tests.
+ * no model of the build's includes, excludes, profiles and conditions.
  */
 @NullMarked
 package io.concordcache.inventory;

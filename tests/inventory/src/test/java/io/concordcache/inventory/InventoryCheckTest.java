@@ -76,19 +76,7 @@ class InventoryCheckTest {
     void aSimpleClassNameInAReportMeansItsSuite() throws IOException {
         report("core.ArchitectureTest", "<testcase classname='ArchitectureTest' name='RULE'/>");
 
-        assertThat(TestReports.executed(root))
-                .extracting(TestReports.Execution::test)
-                .containsExactly(new TestId("core.ArchitectureTest", "RULE"));
-    }
-
-    @Test
-    void aReportOfThePreviousReleaseDoesNotCount() throws IOException {
-        compile("core", "class ATest { @Test void a() {} }");
-        report("ATest", "<testcase classname='ATest' name='a'/>");
-        Path previous = Files.createDirectories(root.resolve("step/reports").resolve(CompatibilityCheck.REPORTS));
-        Files.move(root.resolve("TEST-ATest.xml"), previous.resolve("TEST-ATest.xml"));
-
-        assertThat(missing(Tier.DEFAULT)).containsExactly("ATest#a");
+        assertThat(TestReports.executed(root)).containsExactly(new TestId("core.ArchitectureTest", "RULE"));
     }
 
     @Test

@@ -154,13 +154,13 @@ class RunAllScriptTest {
         steps(
                 "a - tests/run fuzz --print >>ran",
                 "b - unset TEST_MATRIX; tests/run fuzz --seed 8 --print >>ran",
-                "c - tests/run compatibility --print >>ran");
+                "c - tests/run inventory --print >>ran");
 
         start("--seed", "7").exitsWith(0);
 
         assertThat(ran().get(0)).endsWith("-Dtest.seed=7 -Dtest.matrix=pairwise");
         assertThat(ran().get(1)).endsWith("-Dtest.seed=8 -Dtest.matrix=full");
-        assertThat(ran().get(2)).endsWith("compatibility/run");
+        assertThat(ran().get(2)).endsWith("exec:java");
     }
 
     @Test
