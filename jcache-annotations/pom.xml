@@ -23,16 +23,14 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-api</artifactId>
     </dependency>
-    <!-- for field access and probing of equals, which do not log -->
+    <!-- for field access and probing of equals -->
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-serialization</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-api</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <!-- provided by the container -->
     <dependency>

@@ -21,6 +21,13 @@
       <artifactId>concord-jcache-client</artifactId>
       <version>0.8.0</version>
     </dependency>
+    <!-- An SLF4J provider shows Concord's log. Omit this one if your application has another. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <version>2.0.20</version>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -10,6 +10,7 @@ repositories {
 
 dependencies {
     implementation("io.concordcache:concord-jcache-provider:0.8.0")
+    runtimeOnly("org.slf4j:slf4j-jdk14:2.0.20")
 }
 
 application {

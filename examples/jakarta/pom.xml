@@ -36,6 +36,12 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
     </dependency>
+    <!-- for Open Liberty and Payara; WildFly uses its own SLF4J provider -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- WildFly has all of these, Open Liberty and Payara all but Hibernate -->
     <dependency>
       <groupId>jakarta.platform</groupId>

@@ -13,7 +13,6 @@ import io.concordcache.hibernate.event.PlannedWriteListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
-import io.concordcache.raft.log.Log;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
@@ -30,13 +29,14 @@ import org.hibernate.service.ServiceRegistry;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers the cache's event listeners, and makes the session factory wait until its {@link ConcordRegionFactory} is
  * ready. Loaded by {@code ServiceLoader}.
  */
 public final class ConcordIntegrator implements Integrator {
-    private static final Logger LOG = Log.of(ConcordIntegrator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConcordIntegrator.class);
 
     /** Called by {@code ServiceLoader}. */
     public ConcordIntegrator() {}

@@ -13,7 +13,6 @@ import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
@@ -43,6 +42,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.service.spi.ServiceRegistryAwareService;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hibernate's second-level cache ({@link RegionFactory}) on the replicated store. Enable it with
@@ -170,7 +170,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         }
         RegionSettings settings = RegionSettings.of(properties);
         if (properties.get(JCACHE_URI) != null && settings.inherited() == null) {
-            Log.of(ConcordRegionFactory.class)
+            LoggerFactory.getLogger(ConcordRegionFactory.class)
                     .warn(
                             "{} is ignored, with the bounds and TTLs that it configures. Move them to the settings {}*, and remove it (see docs/migration.md)",
                             JCACHE_URI,

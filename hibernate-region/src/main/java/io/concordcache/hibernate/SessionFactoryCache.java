@@ -50,7 +50,6 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.HitVerifier;
 import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.raft.jdbc.ReplicaDetector;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,10 +69,11 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The second-level cache of one session factory: its store connection, codecs, mapping and regions. Thread-safe. */
 final class SessionFactoryCache implements RegionContext {
-    private static final Logger LOG = Log.of(SessionFactoryCache.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionFactoryCache.class);
 
     private final RegionFactory regionFactory;
     private final @Nullable String regionPrefix;

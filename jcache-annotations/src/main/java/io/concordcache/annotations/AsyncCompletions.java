@@ -1,6 +1,5 @@
 package io.concordcache.annotations;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,10 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs actions when asynchronous results complete. Thread-safe. */
 final class AsyncCompletions implements AutoCloseable {
-    private static final System.Logger LOG = SystemLoggers.of(AsyncCompletions.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AsyncCompletions.class);
     private static final long MIN_POLL_MILLIS = 1;
     private static final long MAX_POLL_MILLIS = 50;
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
@@ -177,7 +178,7 @@ final class AsyncCompletions implements AutoCloseable {
                 started.set(false);
             } catch (RuntimeException | Error e) {
                 acted.completeExceptionally(e);
-                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous result failed", e);
+                LOG.warn("the cache update after an asynchronous result failed", e);
             }
         }
 
@@ -185,10 +186,7 @@ final class AsyncCompletions implements AutoCloseable {
             try {
                 action.accept(null, unwrapped(failure));
             } catch (RuntimeException | Error e) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the cache update after an asynchronous method's exception failed",
-                        e);
+                LOG.warn("the cache update after an asynchronous method's exception failed", e);
             }
         }
 

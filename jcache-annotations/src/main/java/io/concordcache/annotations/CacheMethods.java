@@ -1,7 +1,6 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.reflect.MethodNames;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -10,13 +9,15 @@ import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
 import javax.cache.annotation.CacheResolverFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the caching behaviour of JSR-107 chapter 11 to the annotated methods of an application. Thread-safe; a call
  * blocks while its cache operations and its method do.
  */
 public final class CacheMethods implements AutoCloseable {
-    private static final System.Logger LOG = SystemLoggers.of(CacheMethods.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheMethods.class);
 
     private final Components components;
     private final MethodMeters meters;
@@ -124,8 +125,7 @@ public final class CacheMethods implements AutoCloseable {
     private void warnIfShared(Method method, Class<?> type) {
         Class<?> first = defaultCacheUsers.putIfAbsent(method, type);
         if (first != null) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
+            LOG.warn(
                     MethodNames.of(method) + ": " + first.getName() + " and " + type.getName()
                             + " share its default cache, so each may return the results of the other; give each class its own @CacheDefaults(cacheName)");
         }

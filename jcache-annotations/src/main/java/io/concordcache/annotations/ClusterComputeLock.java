@@ -1,6 +1,5 @@
 package io.concordcache.annotations;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheFailures;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +13,12 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The lock of {@link ComputeOnce.Scope#CLUSTER}: an expiring entry in a second cache, which any provider can hold. */
 final class ClusterComputeLock {
-    private static final System.Logger LOG = SystemLoggers.of(SingleFlight.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SingleFlight.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -80,8 +81,7 @@ final class ClusterComputeLock {
             // Remove only this call's lock: after the deadline another call may hold it.
             locks.remove(key, token);
         } catch (RuntimeException e) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
+            LOG.warn(
                     "could not release the lock for " + key + " in the cache '" + locks.getName()
                             + "'; it expires at its deadline",
                     e);

@@ -1,7 +1,6 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.reflect.MethodNames;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +12,12 @@ import javax.cache.annotation.CacheMethodDetails;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The built-in per-method counters, each registered as an MXBean. Thread-safe. */
 final class MethodCounters implements MethodMeters, AutoCloseable {
-    private static final System.Logger LOG = SystemLoggers.of(MethodCounters.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MethodCounters.class);
 
     private final Map<ObjectName, Counter> registered = new ConcurrentHashMap<>();
     private final List<Counter> all = new CopyOnWriteArrayList<>();
@@ -31,7 +32,7 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
             server.registerMBean(counter, name);
             registered.put(name, counter);
         } catch (JMException e) {
-            LOG.log(System.Logger.Level.WARNING, "could not register the MXBean for " + counter.method, e);
+            LOG.warn("could not register the MXBean for " + counter.method, e);
         }
         return counter;
     }
@@ -60,7 +61,7 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
             try {
                 server.unregisterMBean(name);
             } catch (JMException e) {
-                LOG.log(System.Logger.Level.DEBUG, "could not unregister the MXBean", e);
+                LOG.debug("could not unregister the MXBean", e);
             }
         }
         registered.clear();

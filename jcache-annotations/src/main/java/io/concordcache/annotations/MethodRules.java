@@ -6,12 +6,13 @@ import io.concordcache.annotations.ClassModel.OnceModel;
 import io.concordcache.annotations.ClassModel.ParameterModel;
 import io.concordcache.annotations.ClassModel.Shape;
 import io.concordcache.annotations.ClassModel.TypeModel;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines which methods of a class are intercepted, and validates their annotations. An annotation that is contradictory
@@ -22,7 +23,7 @@ public final class MethodRules {
             "Mark the parameters that determine the result with @CacheKey, implement an equals method that compares fields,"
                     + " or specify a cacheKeyGenerator";
 
-    private static final System.Logger LOG = SystemLoggers.of(MethodRules.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MethodRules.class);
 
     private static final String FUTURE = "java.util.concurrent.Future";
     private static final String STAGE = "java.util.concurrent.CompletionStage";
@@ -98,7 +99,7 @@ public final class MethodRules {
         }
 
         void warn(String warning) {
-            LOG.log(System.Logger.Level.WARNING, method.id() + ": " + warning);
+            LOG.warn(method.id() + ": " + warning);
         }
 
         void checkModifiers() {

@@ -1,6 +1,5 @@
 package io.concordcache.annotations;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Presents each subscription to a {@code Uni} or {@code Multi} as a call that returns a stage. Loaded only if Mutiny is on the class path. */
 final class MutinyResults {
@@ -30,9 +30,8 @@ final class MutinyResults {
         Class<?> resolved = Uni.createFrom().item(true).getClass();
         if (resolved.isInstance(Uni.createFrom().item(() -> true))
                 || !resolved.isInstance(Uni.createFrom().voidItem())) {
-            SystemLoggers.of(CacheMethods.class)
-                    .log(
-                            System.Logger.Level.WARNING,
+            LoggerFactory.getLogger(CacheMethods.class)
+                    .warn(
                             "This version of Mutiny, or a UniInterceptor, hides whether a Uni already has its item. A method that returns one changes its cache only when it is subscribed to.");
             return Void.class;
         }

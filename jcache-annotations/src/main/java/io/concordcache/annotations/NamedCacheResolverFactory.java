@@ -2,7 +2,6 @@ package io.concordcache.annotations;
 
 import io.concordcache.annotations.AnnotationSettings.CreateCaches;
 import io.concordcache.annotations.reflect.MethodNames;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
@@ -15,13 +14,15 @@ import javax.cache.annotation.CacheResolver;
 import javax.cache.annotation.CacheResolverFactory;
 import javax.cache.annotation.CacheResult;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The default resolver factory. Looks caches up by name in one manager, and creates them if the settings allow it.
  * Thread-safe.
  */
 final class NamedCacheResolverFactory implements CacheResolverFactory {
-    private static final System.Logger LOG = SystemLoggers.of(NamedCacheResolverFactory.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NamedCacheResolverFactory.class);
 
     private final Supplier<CacheManager> manager;
     private final CreateCaches create;
@@ -97,12 +98,13 @@ final class NamedCacheResolverFactory implements CacheResolverFactory {
         private Cache<?, ?> create(CacheManager caches) {
             try {
                 Cache<?, ?> created = caches.createCache(name, configuration);
-                LOG.log(
-                        generated ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
-                        "{0}: there was no cache ''{1}'' in the cache manager {2}; created it",
-                        MethodNames.of(method),
-                        name,
-                        caches.getURI());
+                String message = MethodNames.of(method) + ": there was no cache '" + name + "' in the cache manager "
+                        + caches.getURI() + "; created it";
+                if (generated) {
+                    LOG.debug(message);
+                } else {
+                    LOG.info(message);
+                }
                 return created;
             } catch (CacheException e) {
                 // Another thread or process may have created it concurrently, with a different configuration.

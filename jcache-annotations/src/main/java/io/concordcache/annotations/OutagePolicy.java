@@ -1,6 +1,5 @@
 package io.concordcache.annotations;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
@@ -8,13 +7,15 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a {@code @CacheResult} method proceeds without its cache, and logs one warning per outage.
  * Thread-safe.
  */
 final class OutagePolicy {
-    private static final System.Logger LOG = SystemLoggers.of(OutagePolicy.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OutagePolicy.class);
 
     private final AnnotationSettings.OnUnavailable choice;
     private final @Nullable Duration readTimeout;
@@ -44,9 +45,8 @@ final class OutagePolicy {
         }
         meter.fallback();
         if (!warned.get() && !CacheFailures.isReadTimeout(failure) && warned.compareAndSet(false, true)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "@CacheResult methods run without their caches until the store is available again ({0}on-unavailable): {1}",
+            LOG.warn(
+                    "@CacheResult methods run without their caches until the store is available again ({}on-unavailable): {}",
                     AnnotationSettings.PREFIX,
                     failure.getMessage());
         }

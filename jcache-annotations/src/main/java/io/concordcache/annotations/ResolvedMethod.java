@@ -1,7 +1,6 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.key.LenientRecords;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
@@ -22,10 +21,12 @@ import javax.cache.annotation.CacheResolverFactory;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** An annotated method together with its key generator, resolvers and meter. Thread-safe. */
 final class ResolvedMethod<A extends Annotation> {
-    private static final System.Logger LOG = SystemLoggers.of(CacheMethods.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheMethods.class);
 
     final CacheMethod<A> method;
     final CacheResolver resolver;
@@ -211,9 +212,8 @@ final class ResolvedMethod<A extends Annotation> {
         if (result == null) {
             meter.nullResult();
             if (loggedNull.compareAndSet(false, true)) {
-                LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "{0} returned null, which a JSR-107 cache cannot store; the method runs on every such call",
+                LOG.debug(
+                        "{} returned null, which a JSR-107 cache cannot store; the method runs on every such call",
                         method);
             }
             return;
@@ -237,7 +237,7 @@ final class ResolvedMethod<A extends Annotation> {
             String message = method + ": its " + exception.getClass().getName() + " could not be put into the cache '"
                     + cache.getName() + "'";
             exception.addSuppressed(new CacheException(message, e));
-            LOG.log(System.Logger.Level.WARNING, message, e);
+            LOG.warn(message, e);
         }
     }
 

@@ -35,7 +35,7 @@ class ArchitectureTest {
                     "io.smallrye.mutiny..",
                     "io.vertx.core",
                     "org.eclipse.microprofile.config",
-                    "io.concordcache.raft.log.backend",
+                    "org.slf4j",
                     "io.concordcache.raft.marshal.inspect",
                     "io.concordcache.raft.text",
                     "io.concordcache.transactions",

@@ -21,7 +21,6 @@ import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ExpiryAttribute;
@@ -38,13 +37,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The components behind one {@link ConcordCache}. Creates them, applies changes of the cache's definition to them, and
  * closes them. Thread-safe.
  */
 final class CacheComponents<K, V> {
-    private static final Logger LOG = Log.of(CacheComponents.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheComponents.class);
 
     final ConcordCache<K, V> facade;
     final CacheClient client;

@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.Tracing;
@@ -13,6 +12,7 @@ import javax.cache.configuration.FactoryBuilder;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.ExpiryPolicy;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Creates a manager's {@link ConcordCache} instances for caches that exist in the store. Thread-safe. */
 final class CacheInstanceFactory {
@@ -32,7 +32,7 @@ final class CacheInstanceFactory {
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
         if (integration != null) {
-            Log.of(ConcordCacheManager.class)
+            LoggerFactory.getLogger(ConcordCacheManager.class)
                     .warn(
                             "Cache '{}' was created with {}, but getCache opens it without a loader or writer. Call"
                                     + " createCache with its configuration, which also opens an existing cache",

@@ -5,19 +5,19 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the id of one open cache, and recreates the cache if the store has lost it, as when non-persistent servers restart or members
  * form a new, empty cluster. The recreated cache is empty and has a new id. A destroyed cache is never recreated. Thread-safe.
  */
 final class CacheRecreator {
-    private static final Logger LOG = Log.of(CacheRecreator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheRecreator.class);
     private static final String DESTROYED = "has been destroyed";
 
     private final CacheStore store;

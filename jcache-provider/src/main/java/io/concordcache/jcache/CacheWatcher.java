@@ -2,7 +2,6 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStore.Subscription;
 import io.concordcache.raft.store.ChangeListener;
@@ -12,10 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Subscribes an open cache to its destruction, and to its evictions once statistics are enabled. Thread-safe. */
 final class CacheWatcher {
-    private static final Logger LOG = Log.of(CacheWatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheWatcher.class);
 
     private final CacheStore store;
     private final long cacheId;

@@ -15,7 +15,6 @@ import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -52,6 +51,7 @@ import javax.cache.expiry.EternalExpiryPolicy;
 import javax.cache.expiry.ModifiedExpiryPolicy;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the caches that one class loader has opened on a store (JSR-107 chapter 3). The caches live in the store,
@@ -571,7 +571,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 }
             }
         } catch (StoreException e) {
-            Log.of(ConcordCacheManager.class).debug("The caches of the store cannot be listed", e);
+            LoggerFactory.getLogger(ConcordCacheManager.class).debug("The caches of the store cannot be listed", e);
         }
         return names;
     }

@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -21,6 +20,7 @@ import java.util.function.Consumer;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Retries invalidations that failed after the source of the data had changed. They are retried in the background until
@@ -35,7 +35,7 @@ public final class DeferredInvalidations {
     /** Beyond this number of keys the whole cache is cleared, or the hash slot of each further key of a partitioned cache. */
     static final int MAX_KEYS = 10_000;
 
-    private static final Logger LOG = Log.of(DeferredInvalidations.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DeferredInvalidations.class);
 
     /** Short, because an attempt sends nothing during an outage. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
@@ -22,13 +21,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Polls the definitions of the caches that are open in this JVM every two seconds, logs changes and applies them.
  * All managers of a store share one poller; its thread stops when the last of them closes. Thread-safe.
  */
 final class DefinitionPoller {
-    private static final Logger LOG = Log.of(DefinitionPoller.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DefinitionPoller.class);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The caches are listed at least this often, even if the store reports no change. */

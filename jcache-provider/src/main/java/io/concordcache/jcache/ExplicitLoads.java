@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,10 +15,11 @@ import javax.cache.integration.CacheLoaderException;
 import javax.cache.integration.CompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The loads that the application starts itself, rather than by a miss: {@code loadAll} and each {@link Load}. Thread-safe. */
 final class ExplicitLoads<K, V> {
-    private static final Logger LOG = Log.of(ConcordCache.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConcordCache.class);
 
     private final CacheComponents<K, V> cache;
     private final CacheStore store;

@@ -1,9 +1,9 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.MarshalInternals;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.LoggerFactory;
 
 /** Warns once if {@code hibernate-jcache} keeps its regions in a cache manager. Thread-safe. */
 final class HibernateJCacheDetector {
@@ -34,7 +34,7 @@ final class HibernateJCacheDetector {
         if (!isHibernate) {
             remaining.decrementAndGet();
         } else if (remaining.getAndSet(0) > 0) {
-            Log.of(HibernateJCacheDetector.class).warn(MarshalInternals.HIBERNATE_JCACHE_ADVICE);
+            LoggerFactory.getLogger(HibernateJCacheDetector.class).warn(MarshalInternals.HIBERNATE_JCACHE_ADVICE);
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.DetachedContext;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Releases the resources of a manager. Holds no reference to it, so it can run after the manager was garbage collected.
  */
 final class ManagerCleanup {
-    private static final Logger LOG = Log.of(ManagerCleanup.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ManagerCleanup.class);
 
     private final PendingStore store;
     private final ExecutorService executor;

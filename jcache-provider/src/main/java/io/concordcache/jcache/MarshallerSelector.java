@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.GraphOptions;
 import io.concordcache.raft.marshal.MarshalException;
@@ -21,12 +20,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the marshallers of a cache: those in its configuration, or else the standard ones as the settings specify.
  */
 final class MarshallerSelector {
-    private static final Logger LOG = Log.of(MarshallerSelector.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MarshallerSelector.class);
 
     private MarshallerSelector() {}
 

@@ -1,7 +1,6 @@
 package io.concordcache.jcache;
 
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStore.Subscription;
@@ -19,13 +18,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Subscribes one open cache to the store through weak references, so that an application that does not close its caches can still be
  * unloaded. Thread-safe.
  */
 final class WeakSubscriptions {
-    private static final Logger LOG = Log.of(WeakSubscriptions.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WeakSubscriptions.class);
 
     private final CacheStore store;
     private final String name;

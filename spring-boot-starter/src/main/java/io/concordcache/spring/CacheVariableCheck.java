@@ -1,18 +1,18 @@
 package io.concordcache.spring;
 
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.log.Log;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns of an environment variable that misses its cache, because the cache's name has capitals or punctuation and no property
  * spells it. Thread-safe.
  */
 final class CacheVariableCheck {
-    private static final Logger LOG = Log.of(CacheVariableCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheVariableCheck.class);
 
     private final Map<String, CachePropertyName> variables;
     private final ConcordSettings settings;

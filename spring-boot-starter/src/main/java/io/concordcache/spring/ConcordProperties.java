@@ -5,7 +5,6 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.text.Switches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -253,7 +253,7 @@ final class ConcordProperties {
             checkList(name);
         } else if (HIBERNATE.isAncestorOf(name)) {
             if (!isKnownVariable(name) && regionKeyOf(name).isEmpty()) {
-                Log.of(ConcordProperties.class)
+                LoggerFactory.getLogger(ConcordProperties.class)
                         .warn(
                                 "The environment variable {} is ignored. It must name a setting of the second-level cache, or override a region's"
                                         + " property under concord.hibernate",

@@ -2,12 +2,12 @@ package io.concordcache.spring;
 
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.log.Log;
 import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.context.ApplicationContextInitializer;
@@ -81,7 +81,7 @@ public final class HibernateContexts
                     .anyMatch(each -> !new ConcordProperties(each.getEnvironment())
                             .hibernateSettings()
                             .isEmpty())) {
-                Log.of(HibernateContexts.class)
+                LoggerFactory.getLogger(HibernateContexts.class)
                         .warn(
                                 "concord.hibernate.* is not applied to a session factory, because it may belong to any of several application"
                                         + " contexts. Set its properties hibernate.cache.concord.*");
@@ -112,7 +112,7 @@ public final class HibernateContexts
 
     private static void warnOfPrivateStore(ConfigurableApplicationContext context) {
         String disabling = disablingSwitch(context);
-        Log.of(HibernateContexts.class)
+        LoggerFactory.getLogger(HibernateContexts.class)
                 .warn(
                         "Hibernate's second-level cache is private to this instance, and becomes stale when another instance commits. It does not"
                                 + " use the application's cluster, because {}",
@@ -189,7 +189,7 @@ public final class HibernateContexts
     }
 
     private static void warn(String reason) {
-        Log.of(HibernateContexts.class)
+        LoggerFactory.getLogger(HibernateContexts.class)
                 .warn(
                         "concord.hibernate.enabled is not applied to a session factory, because {}. Set its property"
                                 + " hibernate.cache.concord.uri, or hibernate.cache.concord.store to the cache manager",

@@ -7,13 +7,13 @@ import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.log.Log;
 import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.context.ApplicationContext;
@@ -23,7 +23,7 @@ import org.springframework.context.ApplicationContext;
  * store in each JVM, or share values that have no mapping tag and are locked only within one JVM.
  */
 final class JCacheSubstitution {
-    private static final Logger LOG = Log.of(JCacheSubstitution.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JCacheSubstitution.class);
 
     private final Map<String, Object> properties;
     private final Class<?> replaced;

@@ -10,7 +10,6 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.ExpiryAttribute;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.TreeMap;
 import javax.cache.CacheException;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Gives each region the bounds, TTL and clears of the JCache cache that {@code hibernate-jcache} would have used for it. Thread-safe. */
 final class ReplacedJCaches implements ReplacedCaches {
@@ -62,7 +62,7 @@ final class ReplacedJCaches implements ReplacedCaches {
                 var unused = passed.createCache(region, new MutableConfiguration<>());
             }
         } catch (CacheException e) {
-            Log.of(ReplacedJCaches.class)
+            LoggerFactory.getLogger(ReplacedJCaches.class)
                     .warn(
                             "Region {} has no JCache cache; clear it through EntityManagerFactory.getCache(): {}",
                             region,
@@ -90,7 +90,7 @@ final class ReplacedJCaches implements ReplacedCaches {
                 new CacheDefinition(cache.name(), rule, cache.maxEntries(), cache.maxBytes(), new TreeMap<>());
         for (CacheProperty property : CacheProperty.values()) {
             if (property == CacheProperty.TIME_TO_LIVE && !ExpiryAttribute.isByRule(cache)) {
-                Log.of(ReplacedJCaches.class)
+                LoggerFactory.getLogger(ReplacedJCaches.class)
                         .warn(
                                 "Region {} cannot use the custom ExpiryPolicy of its JCache cache; set hibernate.cache.concord.{}.time-to-live instead",
                                 cache.name(),

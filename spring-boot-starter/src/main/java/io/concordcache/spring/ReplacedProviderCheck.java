@@ -2,12 +2,12 @@ package io.concordcache.spring;
 
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.Origin;
-import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -52,7 +52,7 @@ final class ReplacedProviderCheck {
         if (replaced.isEmpty() && !losesSharing) {
             return;
         }
-        Log.of(ReplacedProviderCheck.class)
+        LoggerFactory.getLogger(ReplacedProviderCheck.class)
                 .warn(
                         "Concord replaces another provider of Spring's caches, because {} is not set.{} To keep that provider, name it in that"
                                 + " property. To use Concord and end this warning, add these lines (see docs/migration.md):{}{}",

@@ -1,15 +1,15 @@
 package io.concordcache.spring;
 
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.log.Log;
 import java.util.Properties;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /** Reads the settings of a test slice's store. Like the slice's database, that store is private and in memory. */
 final class SliceSettings {
     /** Keeps only the settings of caches, because the others may name hosts and files that exist only in production. */
     ConcordSettings read(ConcordProperties properties, ClassLoader loader, Consumer<Properties> change) {
-        Log.of(SliceSettings.class)
+        LoggerFactory.getLogger(SliceSettings.class)
                 .info(
                         "This test slice has a private store; for the configured one, add @ImportAutoConfiguration(ConcordAutoConfiguration.class)");
         ConcordSettings configured = properties.settings(

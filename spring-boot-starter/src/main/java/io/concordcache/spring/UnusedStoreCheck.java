@@ -3,9 +3,9 @@ package io.concordcache.spring;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.EffectiveSetting;
 import io.concordcache.raft.config.Origin;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
@@ -33,7 +33,7 @@ final class UnusedStoreCheck {
                 || isDeliberate(beans, environment)) {
             return;
         }
-        Log.of(UnusedStoreCheck.class)
+        LoggerFactory.getLogger(UnusedStoreCheck.class)
                 .warn(
                         "Spring's caches use the application's cache manager bean {} instead of Concord, so these settings do not apply to them: {}. To use"
                                 + " Concord, remove that bean, or declare it with @Bean(defaultCandidate = false) to keep both. To keep it as it is and end this"

@@ -17,7 +17,6 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
@@ -46,6 +45,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves a member's admin port: the HTTP API, health, metrics and the console; see {@code docs/admin.md}. Thread-safe.
@@ -53,7 +53,7 @@ import org.slf4j.Logger;
  * {@value #REQUEST_SECONDS} s, or whose response is not consumed within {@value #ANSWER_SECONDS} s.
  */
 public final class AdminServer implements AutoCloseable {
-    private static final Logger LOG = Log.of(AdminServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int THREADS = 32;
     private static final int CONNECTIONS = 200;
     private static final int SLICE_BYTES = 16 << 10;
@@ -94,7 +94,7 @@ public final class AdminServer implements AutoCloseable {
 
     private final @Nullable ScheduledExecutorService accessTimer;
     private final RateLimitedLogger refusals =
-            new RateLimitedLogger(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
+            new RateLimitedLogger(LoggerFactory.getLogger(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
     private final int maxBody;
     private final PayloadLimiter payloads;
     private final MetricsRoutes metrics;

@@ -12,7 +12,6 @@ import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
 import dev.openfeature.sdk.exceptions.ProviderNotReadyError;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +22,7 @@ import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An OpenFeature provider that reads flags from a Concord cache. The key is the flag's name; the value is a string such
@@ -40,7 +40,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     /** The name of the default flag cache. */
     public static final String DEFAULT_CACHE = "flags";
 
-    private static final Logger LOG = Log.of(ConcordFeatureProvider.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConcordFeatureProvider.class);
     private static final String STALE = "STALE";
 
     private final CacheManager manager;

@@ -10,7 +10,6 @@ import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BackgroundTimer;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
@@ -33,13 +32,14 @@ import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A provider's flag cache. Keeps the cache open and observed across outages and destruction, even while no flag is
  * evaluated. Thread-safe.
  */
 final class FlagCache implements AutoCloseable {
-    private static final Logger LOG = Log.of(ConcordFeatureProvider.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConcordFeatureProvider.class);
     private static final long RETRY_MILLIS = 1_000;
 
     /** The events that a provider reports to the SDK. */

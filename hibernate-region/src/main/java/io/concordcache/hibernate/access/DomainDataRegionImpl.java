@@ -4,7 +4,6 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.log.Log;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +22,11 @@ import org.hibernate.cache.spi.access.NaturalIdDataAccess;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A region for any mix of entities, collections, natural ids and access types. */
 public final class DomainDataRegionImpl extends BaseRegion implements DomainDataRegion {
-    private static final Logger LOG = Log.of(DomainDataRegionImpl.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DomainDataRegionImpl.class);
 
     private final Map<NavigableRole, EntityDataAccess> entities = new HashMap<>();
     private final Map<NavigableRole, NaturalIdDataAccess> naturalIds = new HashMap<>();

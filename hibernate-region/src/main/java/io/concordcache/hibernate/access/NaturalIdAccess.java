@@ -8,7 +8,6 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.log.Log;
 import java.io.Serializable;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
@@ -24,10 +23,11 @@ import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Caches the mapping from natural ids to entity identifiers. */
 public final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess {
-    private static final Logger LOG = Log.of(NaturalIdAccess.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NaturalIdAccess.class);
 
     <R extends BaseRegion & DomainDataRegion> NaturalIdAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.NATURAL_ID, role.getFullPath()), type);

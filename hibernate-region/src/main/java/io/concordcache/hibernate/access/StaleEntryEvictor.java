@@ -5,7 +5,6 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.log.Log;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -25,13 +24,14 @@ import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Evicts a row and the queries on its tables after an optimistic lock failure or a refused write. If the cause is a change outside Hibernate, each retry
  * would otherwise fail in the same way. Confined to the session's thread.
  */
 public final class StaleEntryEvictor {
-    private static final Logger LOG = Log.of(StaleEntryEvictor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StaleEntryEvictor.class);
     private static final int MAX_CAUSES = 8;
 
     private final SharedSessionContractImplementor session;

@@ -10,7 +10,6 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BackgroundTimer;
 import io.concordcache.raft.store.LeaseClock;
 import java.sql.Connection;
@@ -42,6 +41,7 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Polls the change table and the state of the triggers, invalidates what has changed, and then opens the {@link FreshnessGate}. Every node does so, without
@@ -50,7 +50,7 @@ import org.slf4j.Logger;
  * <p>While a poll waits for a busy pool, further ones queue behind it, so that connections still arrive at intervals within the bound.
  */
 public final class ChangePoller implements AutoCloseable {
-    private static final Logger LOG = Log.of(ChangePoller.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ChangePoller.class);
     private static final int POLLS_PER_BOUND = 5;
     private static final long PURGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);

@@ -1,17 +1,17 @@
 package io.concordcache.hibernate.change;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.log.Log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs that polls are behind, why, and that they have caught up. It works from samples, so it also reports a poll that hangs. Thread-safe. */
 final class LagMonitor {
-    private static final Logger LOG = Log.of(LagMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LagMonitor.class);
     private static final Duration REMINDER = Duration.ofMinutes(1);
     private static final int WARNINGS_PER_REMINDER = 3;
 

@@ -6,7 +6,6 @@ import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.mapping.WatchedTableAnalyzer;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -17,6 +16,7 @@ import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.PersistentClass;
+import org.slf4j.LoggerFactory;
 
 /** Checks the settings for changes by plain SQL against a session factory, and selects its tables. */
 public final class WatchedTableSelector {
@@ -52,7 +52,7 @@ public final class WatchedTableSelector {
         List<WatchedTable> tables = new WatchedTableAnalyzer(metadata, factory, mapping)
                 .tablesOf(roots, changes.tables(), settings.queryExcludedTables());
         if (tables.isEmpty()) {
-            Log.of(WatchedTableSelector.class)
+            LoggerFactory.getLogger(WatchedTableSelector.class)
                     .warn("{} has no effect, because neither its entities nor their queries are cached", SETTING);
         }
         return tables;

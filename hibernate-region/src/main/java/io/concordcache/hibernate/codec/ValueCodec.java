@@ -3,7 +3,6 @@ package io.concordcache.hibernate.codec;
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
@@ -37,6 +36,7 @@ import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encodes and decodes cached values. A value starts with an 8-byte tag: a checksum of the Hibernate version, the
@@ -45,7 +45,7 @@ import org.slf4j.Logger;
  * entities and collections are encoded element by element. A value that has another tag or cannot be decoded is a miss.
  */
 public final class ValueCodec {
-    private static final Logger LOG = Log.of(ValueCodec.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ValueCodec.class);
     private static final int TAG_LENGTH = Long.BYTES;
 
     /** Format 3 has the same bytes, but may hold state that no load by id returns. */

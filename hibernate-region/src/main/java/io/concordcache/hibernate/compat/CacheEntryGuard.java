@@ -2,7 +2,6 @@ package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Members;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -25,10 +24,11 @@ import org.hibernate.type.Type;
 import org.hibernate.type.UserComponentType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps an entity's state out of the cache if Hibernate cannot disassemble it, which would fail the load or flush, or if it would lose data. Thread-safe. */
 public final class CacheEntryGuard implements AbstractEntityPersister.CacheEntryHelper {
-    private static final Logger LOG = Log.of(CacheEntryGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheEntryGuard.class);
 
     /** The version of an entry that stands in for such state. */
     private static final Object UNCACHEABLE = new Object();

@@ -6,7 +6,6 @@ import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.compat.reflect.LinkageCheck;
 import io.concordcache.hibernate.compat.reflect.SpringCoupling;
-import io.concordcache.raft.log.Log;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -17,10 +16,11 @@ import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Verifies at startup that Hibernate, and Spring if it is present, have all that the cache relies on. Thread-safe. */
 public final class CouplingCheck {
-    private static final Logger LOG = Log.of(CouplingCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CouplingCheck.class);
     private static final int MAX_NAMED = 5;
 
     /** Null until the first check. */

@@ -11,7 +11,6 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -34,13 +33,14 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks the database for its identity and schema. If that is not possible at startup, later uses of the cache trigger it in the background, so that no
  * session waits for it. Tables that are created later are read when a session uses them. Thread-safe.
  */
 public final class DatabaseProbe {
-    private static final Logger LOG = Log.of(DatabaseProbe.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseProbe.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long START_MILLIS = 10_000;
 

@@ -3,7 +3,6 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -17,10 +16,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security, and names the tables of views only on H2. */
 final class JdbcCatalog implements Catalog {
-    private static final Logger LOG = Log.of(JdbcCatalog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcCatalog.class);
 
     /** The position of {@code IS_GENERATEDCOLUMN}, which old drivers lack. */
     private static final int IS_GENERATED = 24;

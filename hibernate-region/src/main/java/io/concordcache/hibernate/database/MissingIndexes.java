@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.MappedTable;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The searches for keys that would scan a large table. Thread-safe. */
 public final class MissingIndexes {
     /** A larger table is not searched without an index. Reading this many rows takes about a millisecond. */
     static final int MAX_SCANNED_ROWS = 10_000;
 
-    private static final Logger LOG = Log.of(MissingIndexes.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MissingIndexes.class);
 
     /** The table may shrink, or get its index. The pauses between the checks double from the first to the last. */
     private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Readers;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewCandidates;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,13 +15,14 @@ import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The names that this node has not found in the database, each of which may be a view of any table. Another node may know it already, and cache what it
  * reads. Thread-safe.
  */
 public final class PossibleViews {
-    private static final Logger LOG = Log.of(PossibleViews.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PossibleViews.class);
 
     /**
      * @param readOnly those that are likely to be views, because nothing updates them

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.KeyShape;
 import io.concordcache.hibernate.mapping.MappedTable;
-import io.concordcache.raft.log.Log;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -31,6 +30,7 @@ import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.ValueBinder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Selects columns in a session's transaction. The caller ensures that the application cannot notice that. Thread-safe. */
 public final class RowSelector {
@@ -40,7 +40,7 @@ public final class RowSelector {
     /** MySQL's error for a table that the application's {@code lock tables} does not name. */
     private static final int TABLE_NOT_LOCKED = 1100;
 
-    private static final Logger LOG = Log.of(RowSelector.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RowSelector.class);
 
     /** The values to look for in a table. */
     public record Example(MappedTable table, RowValues row) {

@@ -5,7 +5,6 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -23,13 +22,14 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells which roles and queries return the same rows on all connections. On PostgreSQL, row-level security and search paths can make them differ, and
  * without a tenant, cache keys do not tell the connections apart. Thread-safe.
  */
 public final class RowVisibility {
-    private static final Logger LOG = Log.of(RowVisibility.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RowVisibility.class);
     private static final String REMEDY = "Use a CurrentTenantIdentifierResolver, or set " + RegionSettings.PREFIX
             + "row-level-security=ignore if all sessions see the same rows";
     private static final int MAX_QUERIES = 2_000;

@@ -2,7 +2,6 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,13 +22,14 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.OneToOneType;
 import org.hibernate.type.Type;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells which tables rely on MariaDB's {@code innodb_snapshot_isolation} to detect lost updates. It detects only changes after the snapshot, which a hit
  * does not fix (ADR 49). Thread-safe.
  */
 public final class SnapshotIsolationCheck {
-    private static final Logger LOG = Log.of(SnapshotIsolationCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotIsolationCheck.class);
 
     /** The query spaces of the entities and collections that can be updated without a version check. */
     private final Set<Object> spaces = new HashSet<>();

@@ -9,7 +9,6 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.mapping.ViewGraph;
-import io.concordcache.raft.log.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,13 +23,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns once of each view and trigger through which a write changes cached data without invalidating it. Any table may be read by a cached query, so
  * one that no cached role reads is reported when a result is first cached. Thread-safe.
  */
 public final class UnseenWriteReport {
-    private static final Logger LOG = Log.of(UnseenWriteReport.class);
+    private static final Logger LOG = LoggerFactory.getLogger(UnseenWriteReport.class);
 
     /**
      * A warning that waits for a cached query.

@@ -1,14 +1,14 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.raft.log.Log;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs the loss and the return of the lease, with at most one warning in ten seconds. Thread-safe. */
 final class LeaseLossReporter {
-    private static final Logger LOG = Log.of(LeaseLossReporter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseLossReporter.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LongSupplier nanoTime;

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.LeaseClock;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -9,12 +8,13 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Renews the lease over JDBC, and knows what keeps it from doing so. Confined to one thread, except for {@link #obstacle}. */
 final class LeaseRenewer implements OutboxLease.Database {
     static final Duration INTERVAL = OutboxLease.DURATION.dividedBy(4);
 
-    private static final Logger LOG = Log.of(LeaseRenewer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewer.class);
 
     /** In each interval. The second follows a replay, or a conflict with another node's renewal. */
     private static final int ATTEMPTS = 3;

@@ -8,7 +8,6 @@ import io.concordcache.hibernate.store.Outbox.Item;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.StoreException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,6 +21,7 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The table of changes whose soft locks the store did not acknowledge. The rows are written in the transaction that makes the changes, so they exist
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 public final class OutboxTable {
     static final int QUERY_TIMEOUT_SECONDS = 10;
 
-    private static final Logger LOG = Log.of(OutboxTable.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxTable.class);
     private static final int BATCH_SIZE = 500;
 
     /** Runs work in a transaction of its own. */

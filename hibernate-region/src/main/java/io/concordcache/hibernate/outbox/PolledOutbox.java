@@ -4,7 +4,6 @@ import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The outbox without a lease: each node that can reach the store replays the table at intervals. Thread-safe. */
 public final class PolledOutbox implements Outbox {
-    private static final Logger LOG = Log.of(PolledOutbox.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PolledOutbox.class);
 
     private final SessionFactoryImplementor factory;
     private final OutboxTable table;

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.outbox;
 
 import io.concordcache.hibernate.database.Connections;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -11,13 +10,14 @@ import org.hibernate.HibernateException;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection in auto-commit that is kept out of the pool. Otherwise a saturated pool would delay a renewal, and the resulting misses would saturate it
  * further. Confined to one thread.
  */
 final class ReservedConnection implements AutoCloseable {
-    private static final Logger LOG = Log.of(ReservedConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReservedConnection.class);
 
     /** Ends the wait for a server that has vanished, which a query timeout does not. */
     private static final int NETWORK_TIMEOUT_MILLIS = (OutboxTable.QUERY_TIMEOUT_SECONDS + 5) * 1_000;

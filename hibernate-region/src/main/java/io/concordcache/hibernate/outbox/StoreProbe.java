@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Measures how long the store has not responded, long before its circuit breaker opens. Only availability depends on it. Thread-safe. */
 final class StoreProbe {
@@ -25,7 +25,7 @@ final class StoreProbe {
             store.checkLinearizableRead(store.operationTimeout());
             waitingSinceNanos = null;
         } catch (RuntimeException e) {
-            Log.of(StoreProbe.class).debug("The store has not responded to a probe", e);
+            LoggerFactory.getLogger(StoreProbe.class).debug("The store has not responded to a probe", e);
         }
     }
 

@@ -2,7 +2,6 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -15,13 +14,14 @@ import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Completes a reference that a read replica lacks. A hit can be ahead of the replica, and refer to a new row that its commit did not
  * cache. That row is then loaded into the cache from the primary.
  */
 public final class PrimaryFallback {
-    private static final Logger LOG = Log.of(PrimaryFallback.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PrimaryFallback.class);
     private static final String THREAD = "concord-hibernate-primary";
     private static final long TIMEOUT_SECONDS = 5;
 

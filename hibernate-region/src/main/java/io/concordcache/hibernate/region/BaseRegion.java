@@ -21,7 +21,6 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
@@ -45,10 +44,11 @@ import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Base class of the regions. A region is one cache in the store, shared by all nodes. Reads are linearizable. */
 public class BaseRegion implements Region, RegionHandle, SampledRegion, ExtendedStatisticsSupport {
-    private static final Logger LOG = Log.of(BaseRegion.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BaseRegion.class);
     /** The open cache with its reader and writer, which are replaced together if the cache is recreated. */
     private record OpenCache(
             long cacheId, RegionReader reader, RegionWriter writer, LoadLimiter limiter, boolean isMember)

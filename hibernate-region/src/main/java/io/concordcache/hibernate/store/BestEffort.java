@@ -1,15 +1,15 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.log.Log;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Bounded waits for requests whose failure costs only a miss. */
 public final class BestEffort {
-    private static final Logger LOG = Log.of(BestEffort.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BestEffort.class);
     private static final long TIMEOUT_MILLIS = 1_000;
 
     private BestEffort() {}

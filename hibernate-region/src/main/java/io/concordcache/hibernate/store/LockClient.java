@@ -9,7 +9,6 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -27,10 +26,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Acquires and releases soft locks in the store. Thread-safe. */
 public final class LockClient {
-    private static final Logger LOG = Log.of(LockClient.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LockClient.class);
 
     /** A store that restarts without a disk loses its locks. After this time that may have happened, and only the unlock's outcome tells. */
     private static final Duration SHORTEST_RESTART = Duration.ofSeconds(1);

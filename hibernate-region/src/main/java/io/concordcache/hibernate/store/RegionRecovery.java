@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Invalidates changes that were committed without a soft lock, by clearing their roles or replaying the
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  * Thread-safe.
  */
 public final class RegionRecovery {
-    private static final Logger LOG = Log.of(RegionRecovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RegionRecovery.class);
 
     private final CacheStore store;
     private final RoleClearer clearer;

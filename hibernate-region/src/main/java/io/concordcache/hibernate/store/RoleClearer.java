@@ -4,7 +4,6 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RoleClears;
@@ -15,13 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Clears roles outside transactions, counts all clears, and knows whether the store can lock less than a region. Thread-safe. */
 public final class RoleClearer {
     /** For a lock that protects no commit, and so may expire early. A long one would keep entries uncached after a crash. */
     static final long LOCK_MILLIS = 5_000;
 
-    private static final Logger LOG = Log.of(RoleClearer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RoleClearer.class);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CacheStore store;

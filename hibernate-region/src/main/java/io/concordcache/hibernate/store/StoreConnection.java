@@ -15,7 +15,6 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.node.NodeRegistry;
@@ -42,13 +41,14 @@ import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The connection to the store that the regions of one session factory share. A failed read is a miss, as is every read
  * during an outage and until the {@link RegionRecovery} is complete. Thread-safe.
  */
 public final class StoreConnection implements AutoCloseable {
-    private static final Logger LOG = Log.of(StoreConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoreConnection.class);
 
     /** The maximum number of loads in flight; further loads are dropped. */
     private static final int MAX_OFFERED = 4_096;

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.Set;
@@ -9,10 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Classifies the store's failures, and logs them at a bounded rate. Thread-safe. */
 public final class StoreFailures {
-    private static final Logger LOG = Log.of(StoreFailures.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFailures.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final CacheStore store;

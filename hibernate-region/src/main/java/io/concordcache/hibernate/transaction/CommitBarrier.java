@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
-import io.concordcache.raft.log.Log;
 import jakarta.transaction.Synchronization;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,13 +12,14 @@ import org.hibernate.event.spi.EventSource;
 import org.hibernate.resource.transaction.spi.TransactionObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets stateless and child sessions postpone their locks until the commit of a connection's transaction. It is open only while that commit is
  * certain to pass it. Confined to the session's thread.
  */
 final class CommitBarrier {
-    private static final Logger LOG = Log.of(CommitBarrier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CommitBarrier.class);
 
     private final SharedSessionContractImplementor owner;
     private final CommitTracker commits;

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A further soft lock, for changes that the database commits outside an ordinary commit. It never fails the application: if the store is unavailable, the
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  * @param mayWait false if the store has just failed this transaction
  */
 record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
-    private static final Logger LOG = Log.of(RepairLock.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RepairLock.class);
 
     /** A transaction may need this lock for many statements, each time with all of its keys. */
     private static final int MAX_KEYS = 10_000;

@@ -5,15 +5,15 @@ import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.log.Log;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Counts comparisons, and evicts and reports the entries that were wrong. Thread-safe. */
 final class FindingReporter {
-    private static final Logger LOG = Log.of(FindingReporter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FindingReporter.class);
     private static final int MAX_POSTPONED = 100;
 
     private final RegionContext context;

@@ -18,7 +18,6 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -33,13 +32,14 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Samples the hits of one session factory, and matches them with their loads. An entry is wrong if it was current both before and after a statement that
  * returned other state, because a writer locks it before its commit. Thread-safe.
  */
 public final class HitVerifier implements HitSampler {
-    private static final Logger LOG = Log.of(HitVerifier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HitVerifier.class);
 
     private final RegionContext context;
     private final VerifySettings settings;

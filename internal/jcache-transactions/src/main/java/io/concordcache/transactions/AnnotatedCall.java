@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,13 +7,15 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A call of an annotated method, in which transactions may begin and commit. Their commits precede the call's puts and evictions, so it locks
  * those keys before the first commit, and holds them until it completes. Confined to the calling thread.
  */
 public final class AnnotatedCall {
-    private static final System.Logger LOG = SystemLoggers.of(AnnotatedCall.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AnnotatedCall.class);
 
     /** What the adapter knows about the method. */
     public interface Description {
@@ -143,7 +144,7 @@ public final class AnnotatedCall {
         try {
             description.predictChanges(lock);
         } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "The keys of a call with an unknown outcome are not known", e);
+            LOG.debug("The keys of a call with an unknown outcome are not known", e);
         }
     }
 

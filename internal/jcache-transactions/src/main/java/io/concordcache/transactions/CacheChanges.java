@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +12,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
 final class CacheChanges {
-    private static final System.Logger LOG = SystemLoggers.of(CacheTransaction.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheTransaction.class);
 
     /** Further loads are not cached, so that a batch job cannot fill the heap. */
     private static final long MAX_LOADED_BYTES = 32 << 20;
@@ -395,10 +396,8 @@ final class CacheChanges {
         if (!CacheFailures.isOutage(failure)
                 && !CacheFailures.isStoreFull(failure)
                 && !target.isUncacheable(null, failure)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "A value of a committed transaction was not cached in '" + target.name() + "': "
-                            + failure.getMessage());
+            LOG.warn("A value of a committed transaction was not cached in '" + target.name() + "': "
+                    + failure.getMessage());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -10,13 +9,15 @@ import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.event.CacheEntryListenerException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cache that may have to be opened, and its immediate changes. A change that fails leaves no old value, or defers its removal until the
  * store is available. A null key stands for all entries. Thread-safe; methods block.
  */
 public abstract class CacheTarget {
-    private static final System.Logger LOG = SystemLoggers.of(CacheTarget.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheTarget.class);
 
     /** What an annotated method does with a value that the cache rejects. */
     public enum OnUnstorable {
@@ -357,7 +358,7 @@ public abstract class CacheTarget {
     /** Is called for each change of a key whose {@code equals} converts a field. */
     protected void warnOfConversion(boolean clears, Supplier<String> message) {
         if (hasWarned.compareAndSet(false, true)) {
-            LOG.log(System.Logger.Level.WARNING, message.get());
+            LOG.warn(message.get());
         }
     }
 
@@ -378,12 +379,10 @@ public abstract class CacheTarget {
 
     private void warnOfUncacheable(@Nullable String cause) {
         if (hasWarned.compareAndSet(false, true)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Calls are not cached in '" + name
-                            + "' if their key or value cannot be stored safely. The first cause: " + cause
-                            + ". Records are the safest keys and results. If a key is the cause, its puts and"
-                            + " evictions may clear the cache.");
+            LOG.warn("Calls are not cached in '" + name
+                    + "' if their key or value cannot be stored safely. The first cause: " + cause
+                    + ". Records are the safest keys and results. If a key is the cause, its puts and"
+                    + " evictions may clear the cache.");
         }
     }
 

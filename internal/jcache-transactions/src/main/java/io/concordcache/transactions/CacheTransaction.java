@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +22,8 @@ import javax.cache.Cache;
 import javax.cache.event.CacheEntryListenerException;
 import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cache changes of one database transaction. A changed key is locked from its first change until the transaction ends, and values are
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * end. Methods block for the store.
  */
 public final class CacheTransaction {
-    private static final System.Logger LOG = SystemLoggers.of(CacheTransaction.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheTransaction.class);
 
     /** A lock is renewed when it is older than 10 s, and expires after 30 s. */
     private static final long RENEWAL_SECONDS = 11;
@@ -183,7 +184,7 @@ public final class CacheTransaction {
                 return false;
             }
         } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without a soft lock", e);
+            LOG.debug("A transaction proceeds without a soft lock", e);
             return false;
         }
         reserve(target, key, Eviction.PRECAUTION);
@@ -206,7 +207,7 @@ public final class CacheTransaction {
             target.applyAnnotation(key, () -> evict(target, key, kind), clear);
         } catch (RuntimeException e) {
             runLocked(() -> reported.remove(new TargetKey(target, key)));
-            LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without a soft lock", e);
+            LOG.debug("A transaction proceeds without a soft lock", e);
         }
     }
 
@@ -369,7 +370,7 @@ public final class CacheTransaction {
                 try {
                     changes.renew();
                 } catch (RuntimeException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without renewing its soft lock", e);
+                    LOG.debug("A transaction proceeds without renewing its soft lock", e);
                 }
             }
         });
@@ -474,14 +475,14 @@ public final class CacheTransaction {
             } catch (RuntimeException e) {
                 if (first == null) {
                     first = e;
-                    LOG.log(
-                            isUndone && CacheFailures.isOutage(e)
-                                    ? System.Logger.Level.DEBUG
-                                    : System.Logger.Level.ERROR,
-                            "The cache '" + slot.target().name()
-                                    + "' could not be updated after a transaction ended, and may hold a stale entry"
-                                    + (CacheFailures.isOutage(e) ? " until a retry removes it" : "; clear it"),
-                            e);
+                    String message = "The cache '" + slot.target().name()
+                            + "' could not be updated after a transaction ended, and may hold a stale entry"
+                            + (CacheFailures.isOutage(e) ? " until a retry removes it" : "; clear it");
+                    if (isUndone && CacheFailures.isOutage(e)) {
+                        LOG.debug(message, e);
+                    } else {
+                        LOG.error(message, e);
+                    }
                 }
             }
         }

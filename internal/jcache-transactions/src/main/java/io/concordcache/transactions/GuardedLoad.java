@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** A load of one key by an annotated method, in or outside of a transaction. Thread-safe. */
 public final class GuardedLoad {
@@ -229,11 +229,9 @@ public final class GuardedLoad {
 
     public static void warnOfAsynchronousRefresh(String cache, AtomicBoolean hasWarned) {
         if (!hasWarned.get() && hasWarned.compareAndSet(false, true)) {
-            SystemLoggers.of(GuardedLoad.class)
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "The setting refresh-after of the cache '" + cache
-                                    + "' has no effect on asynchronous methods; use time-to-live");
+            LoggerFactory.getLogger(GuardedLoad.class)
+                    .warn("The setting refresh-after of the cache '" + cache
+                            + "' has no effect on asynchronous methods; use time-to-live");
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
@@ -15,13 +14,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Guards a bounded pool that runs application code, which may be waiting for a queued task. While the pool finishes no task, each kind of queued
  * task gets one of {@value #MAX_RESERVED} reserved threads, and a lasting standstill is logged. Submitting takes no lock. Thread-safe.
  */
 public final class StarvationGuard implements Executor {
-    private static final System.Logger LOG = SystemLoggers.of(StarvationGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StarvationGuard.class);
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -162,8 +163,7 @@ public final class StarvationGuard implements Executor {
             where = new Exception("stack trace of " + blocked.getName());
             where.setStackTrace(blocked.getStackTrace());
         }
-        LOG.log(
-                System.Logger.Level.WARNING,
+        LOG.warn(
                 "All threads for " + subject + " are blocked: none has finished for " + REPORT_SECONDS + " s, and "
                         + waiting.size() + " tasks are queued. If this stack trace shows application code, give it a"
                         + " timeout or an executor of its own. Otherwise the threads wait for a slow loader,"

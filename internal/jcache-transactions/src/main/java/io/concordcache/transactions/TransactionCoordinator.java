@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import io.concordcache.raft.log.backend.SystemLoggers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -9,10 +8,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the transactions of one application with the annotated calls in which they run. Thread-safe; call it on the transaction's thread. */
 public final class TransactionCoordinator {
-    private static final System.Logger LOG = SystemLoggers.of(TransactionCoordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
 
     private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
 
@@ -72,10 +73,7 @@ public final class TransactionCoordinator {
             try {
                 call.beforeCommit(transaction, name);
             } catch (RuntimeException e) {
-                LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "The keys of a call are not known before its commit",
-                        e); // the call reports it
+                LOG.debug("The keys of a call are not known before its commit", e); // the call reports it
             }
         });
         transaction.prepare();

@@ -18,9 +18,5 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java..",
-                    "javax.cache..",
-                    "org.jspecify..",
-                    "io.concordcache.raft.log.backend",
-                    "io.concordcache.transactions");
+                    "java..", "javax.cache..", "org.jspecify..", "org.slf4j", "io.concordcache.transactions");
 }

@@ -3,7 +3,6 @@ package io.concordcache.annotations.cdi;
 import io.concordcache.annotations.ClassModel;
 import io.concordcache.annotations.MethodRules;
 import io.concordcache.annotations.reflect.MethodNames;
-import io.concordcache.raft.log.backend.SystemLoggers;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
@@ -26,10 +25,12 @@ import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The portable extension that enables the cache annotations in CDI Full containers. */
 public class CacheAnnotationsExtension implements Extension {
-    private static final System.Logger LOG = SystemLoggers.of(CacheAnnotationsExtension.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheAnnotationsExtension.class);
 
     private final List<Class<?>> ownClasses = BeanClasses.all();
     private final Set<String> problems = new LinkedHashSet<>();
@@ -126,7 +127,7 @@ public class CacheAnnotationsExtension implements Extension {
             try {
                 ineffective.addClass(AnnotatedTypeReader.of(beans.createAnnotatedType(type)));
             } catch (RuntimeException | LinkageError e) {
-                LOG.log(System.Logger.Level.DEBUG, "The annotations of " + type.getName() + " cannot be checked", e);
+                LOG.debug("The annotations of " + type.getName() + " cannot be checked", e);
             }
         }
     }
@@ -139,7 +140,7 @@ public class CacheAnnotationsExtension implements Extension {
         if (!problems.isEmpty()) {
             throw new DeploymentException(String.join(System.lineSeparator(), problems));
         }
-        ineffective.warnings().forEach(warning -> LOG.log(System.Logger.Level.WARNING, warning));
+        ineffective.warnings().forEach(LOG::warn);
     }
 
     void findTransactions(@Observes AfterDeploymentValidation event) {

@@ -3,7 +3,6 @@ package io.concordcache.jcache.event;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.HeapEstimator;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -11,10 +10,11 @@ import javax.cache.Cache;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Turns the changes of one cache into events. Not thread-safe. */
 final class EventDecoder<K, V> {
-    private static final Logger LOG = Log.of(EventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
     /** Rate limit for log messages about unreadable changes. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

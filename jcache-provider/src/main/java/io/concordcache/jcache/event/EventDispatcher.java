@@ -7,7 +7,6 @@ import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
@@ -32,6 +31,7 @@ import javax.cache.event.CacheEntryListenerException;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the changes of one cache to its listeners, each change once and in log order. Synchronous listeners run on
@@ -42,7 +42,7 @@ import org.slf4j.Logger;
  * allows.
  */
 public final class EventDispatcher<K, V> {
-    private static final Logger LOG = Log.of(EventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
 
     private final Cache<K, V> source;
     private final CacheStore store;

@@ -1,7 +1,6 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EventGaps;
@@ -11,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The undelivered changes of one cache, within its {@link EventBacklogs backlog}, and the gaps between them. Each lost change is followed by a gap
  * that has not been taken yet. Thread-safe; does not block.
  */
 public final class EventQueue {
-    private static final Logger LOG = Log.of(EventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Item GAP = new Item(null);
 

@@ -5,7 +5,6 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.UserCallbackFactory;
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -21,6 +20,7 @@ import javax.cache.event.CacheEntryRemovedListener;
 import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** A listener and its filter, created from a listener configuration. */
 public final class ListenerRegistration<K, V> {
@@ -78,7 +78,7 @@ public final class ListenerRegistration<K, V> {
         } catch (CacheUnavailableException e) {
             return false;
         } catch (Throwable e) {
-            Log.of(EventDispatcher.class)
+            LoggerFactory.getLogger(EventDispatcher.class)
                     .warn(
                             "a listener of cache '{}' failed to handle a gap",
                             source.getName(),

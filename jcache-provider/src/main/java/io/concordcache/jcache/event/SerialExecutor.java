@@ -1,18 +1,18 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.raft.log.Log;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks sequentially on another executor. An exception propagates to the thread that ran the task; the remaining
  * tasks continue on another thread.
  */
 final class SerialExecutor implements Executor {
-    private static final Logger LOG = Log.of(SerialExecutor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
 
     private final Executor threads;
     private final Queue<Runnable> tasks = new ArrayDeque<>();

@@ -4,7 +4,6 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.LossDetector;
@@ -23,13 +22,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts the keys and values of a cache to and from bytes, after checking for null and for the declared types
  * (JSR-107 3.4).
  */
 public final class EntryCodec<K, V> {
-    private static final Logger LOG = Log.of(EntryCodec.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EntryCodec.class);
     /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
     private static final int MAX_WARNINGS = 100;
 

@@ -4,7 +4,6 @@ import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -13,6 +12,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Translates failures of the store and of user code into JCache exceptions. */
 public final class ExceptionTranslator {
@@ -21,7 +21,7 @@ public final class ExceptionTranslator {
 
     /** Loads and annotations continue after a store-full rejection, so their callers would not notice it otherwise. */
     private static final RateLimitedLogger FULL =
-            new RateLimitedLogger(Log.of(ExceptionTranslator.class), 1, Duration.ofMinutes(1));
+            new RateLimitedLogger(LoggerFactory.getLogger(ExceptionTranslator.class), 1, Duration.ofMinutes(1));
 
     private ExceptionTranslator() {}
 

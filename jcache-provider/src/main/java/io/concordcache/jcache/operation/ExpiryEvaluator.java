@@ -2,7 +2,6 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,7 @@ import javax.cache.expiry.ModifiedExpiryPolicy;
 import javax.cache.expiry.TouchedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Evaluates an {@link ExpiryPolicy} (JSR-107 chapter 6). Standard policies become rules that the store evaluates; a
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * implementation.
  */
 public final class ExpiryEvaluator {
-    private static final Logger LOG = Log.of(ExpiryEvaluator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryEvaluator.class);
     private static final Set<Class<?>> STANDARD = Set.of(
             EternalExpiryPolicy.class,
             CreatedExpiryPolicy.class,

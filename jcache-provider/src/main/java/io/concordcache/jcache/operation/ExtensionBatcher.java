@@ -9,7 +9,6 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Collects the last read of each key of one cache, and sends them in the background as batches of {@link Mutation.Extend}. Retries until
@@ -71,7 +71,7 @@ final class ExtensionBatcher {
     private final AtomicBoolean isDraining = new AtomicBoolean();
     private final AtomicLong nextCheckMillis = new AtomicLong(Long.MIN_VALUE);
     private final RateLimitedLogger refusals =
-            new RateLimitedLogger(Log.of(AccessExpiry.class), 1, Duration.ofMinutes(1));
+            new RateLimitedLogger(LoggerFactory.getLogger(AccessExpiry.class), 1, Duration.ofMinutes(1));
     private volatile int level = FeatureLevel.INITIAL;
     private volatile boolean isClosed;
 

@@ -9,7 +9,6 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.log.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refresh-ahead for one cache: reloads old entries when they are hit, in the background or in the caller's thread. The result is guarded like a
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * newer value. Thread-safe.
  */
 public final class Refresher<K, V> {
-    private static final Logger LOG = Log.of(Refresher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
 
     /** The maximum number of concurrent refreshes. Further hits start none; a later hit will. */
     private static final int MAX_RUNNING = 16;

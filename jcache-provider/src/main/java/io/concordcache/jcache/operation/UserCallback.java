@@ -1,6 +1,5 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.log.Log;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Iterator;
@@ -9,13 +8,14 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wraps a user-supplied callback: a loader, writer, listener, filter or expiry policy. It is closed with the cache,
  * after running calls have finished; no call starts after that.
  */
 public final class UserCallback<T> {
-    private static final Logger LOG = Log.of(UserCallback.class);
+    private static final Logger LOG = LoggerFactory.getLogger(UserCallback.class);
 
     private final T object;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();

@@ -39,9 +39,6 @@ class LogLinesIT {
 
     /** A logging library; its jars are in a folder of the same name. */
     enum Library {
-        NOTHING("java.util.logging.config.file", "org.apache.ratis.level=INFO", """
-                handlers=java.util.logging.ConsoleHandler
-                """),
         JDK("java.util.logging.config.file", "org.apache.ratis.level=INFO", """
                 handlers=java.util.logging.ConsoleHandler
                 """),
@@ -96,9 +93,6 @@ class LogLinesIT {
             Stream<String> own = Arrays.stream(
                             System.getProperty("java.class.path").split(File.pathSeparator))
                     .filter(entry -> !entry.contains("slf4j-jdk14"));
-            if (this == NOTHING) {
-                return own.collect(Collectors.joining(File.pathSeparator));
-            }
             try (Stream<Path> jars = Files.list(folder)) {
                 return Stream.concat(jars.map(Path::toString), own).collect(Collectors.joining(File.pathSeparator));
             }
@@ -151,7 +145,7 @@ class LogLinesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "LOGBACK"})
+    @EnumSource(names = {"JDK", "LOGBACK"})
     void membersAndClientsLogTheirIdentityAndLeaderLoss(Library library) throws Exception {
         Map<String, List<String>> parts = run(library, directory.toString());
         check(parts.get("first start of a cluster"), 4);
@@ -181,10 +175,6 @@ class LogLinesIT {
             lines = output.lines().toList();
         }
         assertThat(application.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        if (library == Library.NOTHING) {
-            assertThat(lines).as("Ratis has nothing to write to").noneMatch(line -> line.contains("Apache Ratis"));
-        } else {
-            assertThat(lines).anyMatch(line -> line.contains("Starting Apache Ratis Server"));
-        }
+        assertThat(lines).anyMatch(line -> line.contains("Starting Apache Ratis Server"));
     }
 }

@@ -3,7 +3,6 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.admin.FatalErrorWatchdog;
 import io.concordcache.raft.member.admin.FeatureLevelReconciler;
 import io.concordcache.raft.member.admin.GracefulShutdown;
@@ -36,10 +35,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts one incarnation of a member, schedules its periodic tasks, and shuts it down. */
 final class MemberLifecycle implements ExitHook.Task {
-    private static final Logger LOG = Log.of(MemberLifecycle.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
     /** How long a caller waits for the shutdown, which then continues in the background. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
 

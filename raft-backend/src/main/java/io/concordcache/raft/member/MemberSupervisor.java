@@ -1,7 +1,6 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.settings.Durability;
@@ -16,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the successive incarnations of a member: when one ends, starts the next behind the same store. Thread-safe. */
 final class MemberSupervisor implements AutoCloseable {
-    private static final Logger LOG = Log.of(MemberSupervisor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberSupervisor.class);
     private static final long RETRY_MILLIS = 1_000;
     private static final long POLL_MILLIS = 10;
 

@@ -4,7 +4,6 @@ import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.RaftPeers;
@@ -48,10 +47,11 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One Ratis server with at most one group, called in-process. */
 public final class RatisMember implements AutoCloseable {
-    private static final Logger LOG = Log.of(RatisMember.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RatisMember.class);
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
 
     static {

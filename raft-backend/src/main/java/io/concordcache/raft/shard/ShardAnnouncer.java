@@ -6,7 +6,6 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.move.AnnouncementPolicy;
@@ -24,13 +23,14 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs on every server, and acts while that leads an added shard or a group that is configured as one: registers the shard with the home
  * shard, and tells that what {@link AnnouncementPolicy} decides. Thread-safe.
  */
 public final class ShardAnnouncer implements AutoCloseable {
-    private static final Logger LOG = Log.of(ShardAnnouncer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShardAnnouncer.class);
 
     /** Several announcements must fit into the grace period of a {@link ShardCoordinator}. */
     private static final Duration INTERVAL = Duration.ofMillis(500);

@@ -12,7 +12,6 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.move.MoveLimits;
@@ -40,13 +39,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs {@link RebalanceRound}s while a server leads the home shard and the shards differ from the topology. It keeps no state that
  * matters, so the next leader continues after a crash. Thread-safe.
  */
 public final class ShardCoordinator implements AutoCloseable {
-    private static final Logger LOG = Log.of(ShardCoordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCoordinator.class);
 
     /** How often the local state is checked for a new cache or topology. */
     private static final Duration LOCAL_INTERVAL = Duration.ofMillis(25);

@@ -1,7 +1,6 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.concordcache.raft.log.Log;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.PersistenceContexts;
 import jakarta.persistence.EntityManager;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.hibernate.Session;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -37,7 +37,7 @@ final class BoundEntityManagers implements PersistenceContexts {
                     status = Status.UNMANAGED;
                 }
             } catch (RuntimeException e) {
-                Log.of(getClass()).debug("An entity manager could not be inspected", e);
+                LoggerFactory.getLogger(getClass()).debug("An entity manager could not be inspected", e);
             }
         }
         return status;

@@ -3,7 +3,6 @@ package io.concordcache.spring.cache;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -21,6 +20,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -30,7 +30,7 @@ import org.springframework.core.env.Environment;
 
 /** Creates and configures the caches that an application does not create itself. Thread-safe. */
 public final class CacheSetup {
-    private static final Logger LOG = Log.of(CacheSetup.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CacheSetup.class);
 
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;

@@ -5,7 +5,6 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.Durations;
-import io.concordcache.raft.log.Log;
 import io.concordcache.transactions.CacheTarget;
 import java.time.Duration;
 import java.util.Locale;
@@ -13,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.core.env.Environment;
@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 final class ErrorPolicy {
     private static final String PROPERTY = "concord.annotations.on-unavailable";
     private static final String READ_TIMEOUT = "concord.annotations.read-timeout";
-    private static final Logger LOG = Log.of(ErrorPolicy.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ErrorPolicy.class);
 
     private final boolean runsMethod;
     private final @Nullable Duration readTimeout;

@@ -1,6 +1,5 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.spring.compat.AnnotationPuts;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.beans.factory.BeanFactory;
@@ -33,7 +33,7 @@ import org.springframework.util.ObjectUtils;
 /** Spring's interceptor of cache annotations, which gives each an {@link InvocationCacheView}. Other caches are left alone. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
-    private static final Logger LOG = Log.of(GuardedCacheInterceptor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedCacheInterceptor.class);
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;

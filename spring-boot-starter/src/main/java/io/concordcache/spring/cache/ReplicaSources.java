@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.jdbc.ServerRole;
-import io.concordcache.raft.log.Log;
 import io.concordcache.spring.compat.LazyConnections;
 import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
@@ -17,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -25,7 +25,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Decides which connections of an application's data sources lead to read replicas. Loaded only with Spring JDBC. Thread-safe. */
 final class ReplicaSources {
-    private static final Logger LOG = Log.of(ReplicaSources.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSources.class);
     private static final long SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Sample(boolean isReplica, long nanos) {}

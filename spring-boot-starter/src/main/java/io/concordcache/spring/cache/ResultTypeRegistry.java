@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.log.Log;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Collection;
@@ -15,6 +14,7 @@ import java.util.function.Consumer;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheResult;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
@@ -27,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
  * resolver chooses is known only at the call. Thread-safe; does not use the store.
  */
 final class ResultTypeRegistry {
-    private static final Logger LOG = Log.of(ResultTypeRegistry.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ResultTypeRegistry.class);
 
     /** @param manager a bean name; empty if the annotation has none */
     private record Declaration(String manager, String cache, Type type) {

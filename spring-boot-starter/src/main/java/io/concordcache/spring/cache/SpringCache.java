@@ -5,7 +5,6 @@ import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.Versioned;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheTarget;
@@ -31,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.jcache.JCacheCache;
 import org.springframework.cache.support.NullValue;
 
@@ -390,7 +390,7 @@ final class SpringCache extends JCacheCache {
         @Override
         protected void warnOfConversion(boolean clears, Supplier<String> message) {
             if (warnedOfConversion.add(clears)) {
-                Log.of(SpringCache.class)
+                LoggerFactory.getLogger(SpringCache.class)
                         .warn(
                                 "{} If all callers already pass the same form, add the cache to {}",
                                 message.get(),
@@ -426,7 +426,7 @@ final class SpringCache extends JCacheCache {
         @Override
         protected void onAmbiguousClass(Class<?> type) {
             if (manager.store().isClustered()) {
-                Log.of(SpringCache.class)
+                LoggerFactory.getLogger(SpringCache.class)
                         .warn(
                                 "Cache '{}' gets values of {} from both direct puts and annotated methods, so this instance cannot tell which of them others have stored."
                                         + " If an evicting method throws after a repository has committed, such an entry stays. Make those methods @Transactional, or use"

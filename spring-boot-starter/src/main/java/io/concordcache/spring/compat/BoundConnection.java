@@ -1,7 +1,6 @@
 package io.concordcache.spring.compat;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
-import io.concordcache.raft.log.Log;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import javax.sql.DataSource;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -22,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param holder Spring's resource, which lasts for a transaction, or with open-in-view for a request
  */
 public record BoundConnection(Object holder, @Nullable DataSource source, Connection connection) {
-    private static final Logger LOG = Log.of(BoundConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BoundConnection.class);
 
     /** Returns those that are in use. Acquires none, and never throws. */
     public static List<BoundConnection> all() {

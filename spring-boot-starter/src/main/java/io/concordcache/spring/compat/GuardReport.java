@@ -2,12 +2,12 @@ package io.concordcache.spring.compat;
 
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.log.Log;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AbstractGenericPointcutAdvisor;
@@ -21,7 +21,7 @@ import org.springframework.cache.jcache.interceptor.JCacheOperationSource;
 
 /** Warns once of each guard that cannot be installed. Silent until Spring's caches are known to use Concord. Thread-safe. */
 public final class GuardReport {
-    private static final Logger LOG = Log.of(GuardReport.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GuardReport.class);
 
     private static final String UNGUARDED =
             " a slow load can overwrite an eviction, a crash after a commit can leave an old value, and an outage fails cached methods. ";

@@ -1,11 +1,11 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records in the session cache which applications use it, and warns once about each other application. Not thread-safe.
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 final class ApplicationRegistry {
     static final String KEY = "concord:applications";
 
-    private static final Logger LOG = Log.of(ApplicationRegistry.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationRegistry.class);
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
     private static final long RETAINED_HOURS = 24;
 

@@ -1,7 +1,6 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.MarshalException;
@@ -18,10 +17,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serializes session attributes, behind the application's class filter. Thread-safe. */
 final class AttributeCodec {
-    private static final Logger LOG = Log.of(AttributeCodec.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AttributeCodec.class);
     private static final int MAX_WARNINGS = 1_000;
 
     private static final int MAX_TEMPLATES = 10_000;

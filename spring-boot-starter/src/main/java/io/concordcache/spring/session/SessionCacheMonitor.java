@@ -1,6 +1,5 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -8,13 +7,14 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the session cache open on a background thread, so that an instance without requests also publishes events after the store
  * has become available or the cache was replaced. Thread-safe.
  */
 final class SessionCacheMonitor implements AutoCloseable {
-    private static final Logger LOG = Log.of(SessionCacheMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionCacheMonitor.class);
 
     /** The check interval while the cache is missing or the store is unavailable. */
     private static final long RETRY_MILLIS = 250;

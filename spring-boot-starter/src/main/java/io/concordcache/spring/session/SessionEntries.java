@@ -9,7 +9,6 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -32,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the entries of the session cache. The cache is unbounded whatever the settings say, because an
@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  * restored first.
  */
 final class SessionEntries implements AutoCloseable {
-    private static final Logger LOG = Log.of(SessionEntries.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionEntries.class);
     private static final Marshaller KEYS =
             new StandardMarshaller(ClassFilter.forTypes(String.class), SessionEntries.class.getClassLoader());
     private static final Outcome NO_CACHE = new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);

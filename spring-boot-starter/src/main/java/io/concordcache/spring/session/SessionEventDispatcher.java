@@ -3,7 +3,6 @@ package io.concordcache.spring.session;
 import io.concordcache.jcache.event.EventQueue;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.EnumSet;
@@ -16,12 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delivers session creations and deletions in log order, on its own thread, so that listeners never block the store.
  */
 final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
-    private static final Logger LOG = Log.of(SessionEventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionEventDispatcher.class);
 
     private final Consumer<EventQueue.Item> consumer;
     private final Runnable onPossibleLoss;

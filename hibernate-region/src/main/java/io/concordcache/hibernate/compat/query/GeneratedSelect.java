@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.compat.query;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
-import io.concordcache.raft.log.Log;
 import java.util.Set;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -18,10 +17,11 @@ import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Marks a statement that Hibernate has generated from the mapping, and carries its shape to each execution. Immutable. */
 public final class GeneratedSelect implements JdbcValuesMappingProducer {
-    private static final Logger LOG = Log.of(GeneratedSelect.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GeneratedSelect.class);
 
     private final JdbcValuesMappingProducer producer;
 

@@ -7,7 +7,6 @@ import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.link.ResponseStream;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
@@ -32,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The change stream of one cache. It fails over between members and resumes at its cursor. Without a cursor, as for a near cache or
@@ -41,7 +41,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** The interval between calls of {@link #failOverIfStalled}. */
     static final long CHECK_MILLIS = StreamWatchdog.CHECK_MILLIS;
 
-    private static final Logger LOG = Log.of(ChangeFeed.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
     /** How long a feed reports every log entry after a write has waited for it, so that the next writes need not ask. */
     private static final long WRITE_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);

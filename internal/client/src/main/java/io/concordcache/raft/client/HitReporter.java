@@ -2,7 +2,6 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadBuffer;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
@@ -20,13 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports the near-cache hits of a client to the leader, whose eviction policy would otherwise take the hottest entries for unused.
  * Reports are lossy and bounded in size and rate, and only one is in flight. Thread-safe.
  */
 final class HitReporter {
-    private static final Logger LOG = Log.of(HitReporter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HitReporter.class);
     private static final long DELAY_MILLIS = 100;
 
     /** Lease renewals carry the hits under a lease, unless there is none for this long. */

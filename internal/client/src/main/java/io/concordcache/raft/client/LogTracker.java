@@ -1,7 +1,6 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.link.LinkHistory;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Response;
@@ -10,13 +9,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which cluster and log a client follows, and resets the client when that log is replaced: by a new cluster, a recovery or an
  * older directory. Each replacement begins a new <em>generation</em>. Thread-safe.
  */
 final class LogTracker implements LinkHistory.Listener {
-    private static final Logger LOG = Log.of(LogTracker.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogTracker.class);
 
     private final Supplier<List<Member>> members;
 

@@ -1,6 +1,5 @@
 package io.concordcache.raft.link;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.compress.Compression;
 import java.io.IOException;
@@ -12,13 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Negotiates compression between the two sides of a {@link Link}. The connecting side requests an algorithm by its bit;
  * the other side responds with that bit, or with zero and a reason. Thread-safe.
  */
 final class CompressionNegotiation {
-    private static final Logger LOG = Log.of(CompressionNegotiation.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CompressionNegotiation.class);
     private static final int LZ4_BIT = 0x20;
     private static final int ZSTD_BIT = 0x40;
     static final int LOWEST_BIT = LZ4_BIT;

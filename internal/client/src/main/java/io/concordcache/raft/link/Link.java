@@ -3,7 +3,6 @@ package io.concordcache.raft.link;
 import io.concordcache.raft.access.LogEscaper;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
@@ -37,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection that carries frames in both directions. A sender writes to the socket on its own thread; while one
@@ -63,7 +63,7 @@ public final class Link implements Closeable {
 
     private static final String UNSUPPORTED = "UNSUPPORTED: ";
 
-    private static final Logger LOG = Log.of(Link.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     static final int HEAD_BYTES = 13;
     private static final int BUFFER_BYTES = 64 << 10;
     /** The length of a larger frame is not trusted until its first bytes have arrived. */

@@ -1,6 +1,5 @@
 package io.concordcache.raft.link;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.compress.Compression;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compresses the frames of {@link Link}s, and holds the algorithm that a member requests on its outbound links. A
@@ -21,7 +21,7 @@ public final class LinkCompression {
     /** Smaller bodies are not worth the time. */
     static final int THRESHOLD_BYTES = 512;
 
-    private static final Logger LOG = Log.of(LinkCompression.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LinkCompression.class);
     /** The maximum compression ratio of LZ4. */
     private static final int LZ4_MAX_RATIO = 255;
 

@@ -1,6 +1,5 @@
 package io.concordcache.raft.link;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,13 +8,14 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The outbound half of a {@link Link} that a server relays. Each direction has one thread and one buffer, so a slow receiver slows its
  * sender down. Thread-safe.
  */
 final class Splice implements Closeable {
-    private static final Logger LOG = Log.of(Splice.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Splice.class);
     private static final int BUFFER_BYTES = 16 << 10;
 
     private final Socket target = new Socket();

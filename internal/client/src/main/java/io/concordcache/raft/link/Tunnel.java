@@ -1,6 +1,5 @@
 package io.concordcache.raft.link;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Tls;
@@ -17,13 +16,14 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection that makes one blocking call at a time, and can then be extended to another server with {@link Request.Relay}. TLS with
  * that server runs inside TLS with the first. Used by one thread; any may close it.
  */
 final class Tunnel implements Closeable {
-    private static final Logger LOG = Log.of(Tunnel.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private final Credentials credentials;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.access;
 
 import io.concordcache.raft.core.Role;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.TextFile;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads {@link Grants}. A line grants roles for caches, or names the hash of a token:
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  * warning: splitting {@code tenant,*} would grant all caches.
  */
 final class AccessFile {
-    private static final Logger LOG = Log.of(AccessFile.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AccessFile.class);
     private static final String FORMS = "write 'certificate NAME ROLES CACHES', 'token NAME ROLES CACHES' or"
             + " 'sha256 NAME HASH', where ROLES are some of read,write,admin and CACHES is a name, with * for any"
             + " characters";

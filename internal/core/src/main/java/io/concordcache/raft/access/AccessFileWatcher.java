@@ -1,18 +1,18 @@
 package io.concordcache.raft.access;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.FileChangeDetector;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds a member's current grants, and reloads them when the access file changes. Thread-safe, except for
  * {@link #reloadIfChanged}.
  */
 public final class AccessFileWatcher {
-    private static final Logger LOG = Log.of(AccessFileWatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AccessFileWatcher.class);
 
     private final Path file;
     private final FileChangeDetector watch;

@@ -1,14 +1,14 @@
 package io.concordcache.raft.access;
 
-import io.concordcache.raft.log.Log;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs administrative actions and denied requests, one line each. Thread-safe. */
 public final class AuditLog {
     /** Name of the logger. */
     public static final String NAME = "concord.audit";
 
-    private static final Logger LOG = Log.of(NAME);
+    private static final Logger LOG = LoggerFactory.getLogger(NAME);
 
     private AuditLog() {}
 

@@ -2,7 +2,6 @@ package io.concordcache.raft.config;
 
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The definition that a node requests for a cache or a Hibernate region when it opens it. Applies the decisions of {@link CacheResolver}
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * @param newlyEffective the values from settings that release 0.2.0 ignored; they never lower a bound of a cache that it created
  */
 public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set<CacheProperty> newlyEffective) {
-    private static final Logger LOG = Log.of(DefinitionRequest.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DefinitionRequest.class);
 
     public DefinitionRequest {
         newlyEffective = Set.copyOf(newlyEffective);

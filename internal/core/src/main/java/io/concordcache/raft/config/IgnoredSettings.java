@@ -1,19 +1,19 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Collects the configured values that have no effect, and logs them in one warning. They are not errors, because nodes of different
  * roles often share a file or an environment.
  */
 final class IgnoredSettings {
-    private static final Logger LOG = Log.of(IgnoredSettings.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IgnoredSettings.class);
 
     private final NodeRole role;
     private final Map<String, RawValue> byKey;

@@ -1,15 +1,15 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.log.Log;
 import java.io.File;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Expands {@code ${NAME}}, and a leading {@code ~} or {@code $NAME}, in the settings that are paths. */
 final class PathExpander {
-    private static final Logger LOG = Log.of(PathExpander.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PathExpander.class);
     private static final Pattern PLACEHOLDER =
             Pattern.compile("^~(?=[/\\\\]|$)|^\\$(?<bare>[A-Za-z_]\\w*+)|\\$\\{(?<braced>[^{}]*+)}");
 

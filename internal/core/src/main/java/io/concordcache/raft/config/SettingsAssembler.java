@@ -1,7 +1,6 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.access.Token;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -29,12 +28,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the settings records from the winning value of each key, and checks constraints that span several settings.
  */
 final class SettingsAssembler {
-    private static final Logger LOG = Log.of(SettingsAssembler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsAssembler.class);
 
     private static final List<Setting<?>> MEMBERS_ONLY = SettingTable.NODE.stream()
             .filter(setting -> setting.appliesTo(NodeRole.MEMBER) && !setting.appliesTo(NodeRole.CLIENT))

@@ -1,6 +1,5 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.text.Switches;
 import java.net.URI;
 import java.nio.file.FileSystem;
@@ -21,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads the configuration of a cache manager. The sources, in increasing precedence, are: defaults, the file, the URI's
@@ -33,7 +33,7 @@ public final class SettingsLoader {
     /** The URI of a single node without settings. */
     public static final URI DEFAULT_URI = URI.create("concord:local");
 
-    private static final Logger LOG = Log.of(SettingsLoader.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsLoader.class);
 
     /**
      * Variables that Kubernetes injects for a service whose name starts with "concord"; {@code …_PORT} is recognized by

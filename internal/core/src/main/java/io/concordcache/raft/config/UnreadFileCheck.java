@@ -1,18 +1,18 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.log.Log;
 import java.net.URL;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns of an application's files whose settings the default URI does not read, so that each instance would cache alone. Each warning appears
  * once. Thread-safe.
  */
 final class UnreadFileCheck {
-    private static final Logger LOG = Log.of(UnreadFileCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(UnreadFileCheck.class);
     private static final List<String> NAMES = List.of("concord.yaml", "concord.yml");
 
     /** The files that need no warning, because they have had one, or because some URI has named them. */

@@ -1,6 +1,5 @@
 package io.concordcache.raft.files;
 
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -8,13 +7,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates files and directories that only their owner may access. Without POSIX permissions they inherit their
  * parent's.
  */
 public final class PrivateFiles {
-    private static final Logger LOG = Log.of(PrivateFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
     private static final String DIRECTORY_MODE = "rwx------";
     private static final String FILE_MODE = "rw-------";
 

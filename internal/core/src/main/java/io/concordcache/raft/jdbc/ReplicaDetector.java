@@ -2,7 +2,6 @@ package io.concordcache.raft.jdbc;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.concordcache.raft.log.Log;
 import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects connections to read replicas, among the connections of one logical database. Thread-safe.
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
  * physical connection, if the {@link ProbePoint} allows it; other databases get no statement.
  */
 public final class ReplicaDetector {
-    private static final Logger LOG = Log.of(ReplicaDetector.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDetector.class);
 
     /** Weak, because probes refer to the classes of their drivers. Guarded by the class. */
     private static WeakReference<Cache<Connection, ServerProbe>> sharedProbes = new WeakReference<>(newProbes());

@@ -1,6 +1,5 @@
 package io.concordcache.raft.jdbc;
 
-import io.concordcache.raft.log.Log;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -15,12 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks one physical connection about its server, and remembers the answer. Holds no reference to the connection. Thread-safe. */
 final class ServerProbe {
     static final long VALIDITY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final Logger LOG = Log.of(ServerProbe.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ServerProbe.class);
 
     /** After this many failures in a row, the server is taken not to support the query. */
     private static final int MAX_FAILURES = 3;

@@ -1,20 +1,12 @@
 package io.concordcache.raft.log;
 
-import io.concordcache.raft.log.backend.Loggers;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The loggers of the store and its adapters. Thread-safe. */
+/** The logger that several classes share. Thread-safe. */
 public final class Log {
     /** The logger for the lifecycle of stores: startup, leader changes and shutdown. */
-    public static final Logger STORES = of("io.concordcache");
+    public static final Logger STORES = LoggerFactory.getLogger("io.concordcache");
 
     private Log() {}
-
-    public static Logger of(Class<?> writer) {
-        return of(writer.getName());
-    }
-
-    public static Logger of(String name) {
-        return Loggers.of(name);
-    }
 }

@@ -1,5 +1,5 @@
 /**
- * Runtime support: Concord's loggers, and helpers for daemon threads and failed futures.
+ * Runtime support: the shared logger, and helpers for daemon threads and failed futures.
  *
  * <p>Depends on no other package of Concord, and may be used by all. Internal: not part of the public API.
  */

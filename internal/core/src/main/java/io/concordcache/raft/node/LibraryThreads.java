@@ -1,6 +1,5 @@
 package io.concordcache.raft.node;
 
-import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that no thread outlives an application that contains this library. A container disables the class loader
@@ -96,7 +96,8 @@ final class LibraryThreads {
                 return true;
             }
             if (System.nanoTime() - deadline > 0) {
-                Log.of(LibraryThreads.class).warn("All stores are closed, but these threads still run: {}", alive);
+                LoggerFactory.getLogger(LibraryThreads.class)
+                        .warn("All stores are closed, but these threads still run: {}", alive);
                 return false;
             }
             alive.get(0).join(POLL_MILLIS);

@@ -1,7 +1,6 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.log.Log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,6 +16,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a limited number of tasks at a time on borrowed threads. A task that has stalled no longer counts against the limit, because it may be
@@ -152,7 +152,7 @@ public final class LimitedExecutor implements Executor {
     private void warn(Standstill standstill) {
         Exception where = new Exception("stack trace of " + standstill.blocked.getName());
         where.setStackTrace(standstill.blocked.getStackTrace());
-        Log.of(LimitedExecutor.class)
+        LoggerFactory.getLogger(LimitedExecutor.class)
                 .warn(
                         "All {} threads for {} are blocked: none has finished for {} s, and {} tasks are queued. If"
                                 + " this stack trace shows application code, give it a timeout or an executor of its"

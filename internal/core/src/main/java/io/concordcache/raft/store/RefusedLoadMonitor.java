@@ -1,8 +1,8 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.log.Log;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns once if a cache keeps refusing most of its loads. It ignores a load that has only raced a write: where writers store their values, those
@@ -34,7 +34,7 @@ public final class RefusedLoadMonitor {
 
     /** @param subject such as "Cache 'prices'" */
     public RefusedLoadMonitor(String subject, String lagSetting) {
-        this(subject, lagSetting, Log.of(RefusedLoadMonitor.class)::warn);
+        this(subject, lagSetting, LoggerFactory.getLogger(RefusedLoadMonitor.class)::warn);
     }
 
     RefusedLoadMonitor(String subject, String lagSetting, Consumer<String> warning) {

@@ -1,6 +1,5 @@
 package io.concordcache.raft.tls;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The TLS context of one node. It polls its files every second, and new connections use changed files once they are
@@ -22,7 +22,7 @@ public final class Tls implements AutoCloseable {
     /** The enabled protocol versions. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3");
 
-    private static final Logger LOG = Log.of(Tls.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
     /** Shared, because a member and its admin port usually have the same files. */
     private static final CertificateMonitor EXPIRY = new CertificateMonitor();

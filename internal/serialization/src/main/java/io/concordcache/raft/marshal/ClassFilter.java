@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.inspect.DeserializationAnalyzer;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which classes may appear in keys and values. Serialized bytes come from other processes, and a class that
@@ -50,7 +50,7 @@ public final class ClassFilter {
     /** The key class of annotated methods, which is allowed in caches of any type. */
     private static final String METHOD_KEY = "io.concordcache.annotations.MethodKey";
 
-    private static final Logger LOG = Loggers.of(ClassFilter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClassFilter.class);
 
     private static final ClassFlag WARNED = new ClassFlag();
     private static final ClassFlag REJECTED = new ClassFlag();

@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
@@ -9,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns about fields that Java serialization silently omits: those of a superclass that is not {@link Serializable}.
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * {@code writeObject}.
  */
 final class LostFieldWarner {
-    private static final Logger LOG = Loggers.of(LostFieldWarner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LostFieldWarner.class);
 
     private static final ClassValue<String> WARNINGS = new ClassValue<>() {
         @Override

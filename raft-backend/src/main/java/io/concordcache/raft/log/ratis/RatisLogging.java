@@ -1,9 +1,9 @@
 package io.concordcache.raft.log.ratis;
 
-import io.concordcache.raft.log.Log;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Ratis' output out of the application's log: Ratis writes a hundred lines at each start, and warnings and errors
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
  */
 public final class RatisLogging {
     /** Has the name that applications may have configured. */
-    private static final Logger LOG = Log.of("io.concordcache.raft.log.RatisLogging");
+    private static final Logger LOG = LoggerFactory.getLogger("io.concordcache.raft.log.RatisLogging");
 
     private static final String ENGINE = "org.apache.ratis";
 

@@ -2,7 +2,6 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
@@ -14,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes leadership away from a member that has had a {@linkplain FatalErrors fatal error}. The member keeps voting and serving, so
  * the cluster keeps its quorum even if all members fail together. Has its own thread, because any other may be the one that died.
  */
 public final class FatalErrorWatchdog implements AutoCloseable {
-    private static final Logger LOG = Log.of(FatalErrorWatchdog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorWatchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
 

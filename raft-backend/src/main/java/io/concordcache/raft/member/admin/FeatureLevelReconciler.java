@@ -2,7 +2,6 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -13,12 +12,13 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Requests the feature level in this member's settings, or the latest for a new store, and logs the disabled features.
  */
 public final class FeatureLevelReconciler {
-    private static final Logger LOG = Log.of(FeatureLevelReconciler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReconciler.class);
 
     public static final long INTERVAL_MILLIS = 2_000;
 

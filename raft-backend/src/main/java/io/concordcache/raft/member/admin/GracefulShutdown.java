@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.identity.PeerProber;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.ShutdownPolicy;
@@ -21,13 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the graceful shutdown of a member. Transfers leadership, so that no election timeout has to pass, and with
  * dynamic membership makes the change that {@link ShutdownPolicy} decides.
  */
 public final class GracefulShutdown {
-    private static final Logger LOG = Log.of(GracefulShutdown.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
     /** The fraction of the election timeout to wait for a transfer; after that an election would be as quick. */
     private static final double TRANSFER_TIMEOUT_FRACTION = 0.8;
 

@@ -2,7 +2,6 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.read.ReadBarrier;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
@@ -30,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Reports this member's role, status and metrics. */
 public final class MemberStatusReporter {
@@ -175,7 +175,7 @@ public final class MemberStatusReporter {
     public void checkVoters() {
         RatisMember member = replica.memberOrNull();
         if (member != null && twoVoters.observe(member.membership().voters().size(), System.nanoTime())) {
-            Log.of(MemberStatusReporter.class)
+            LoggerFactory.getLogger(MemberStatusReporter.class)
                     .warn("Cluster '{}': {}", settings.clusterName(), MemberDiagnostics.TWO_VOTER_WARNING);
         }
     }

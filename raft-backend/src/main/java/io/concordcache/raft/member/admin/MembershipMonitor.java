@@ -4,7 +4,6 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.PeerProber;
@@ -40,10 +39,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the {@link MembershipDecider} of one incarnation on a thread of its own, and carries out its decisions. */
 public final class MembershipMonitor implements AutoCloseable {
-    private static final Logger LOG = Log.of(MembershipMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipMonitor.class);
 
     /** The interval between rounds while the member is in no configuration. */
     private static final long JOIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

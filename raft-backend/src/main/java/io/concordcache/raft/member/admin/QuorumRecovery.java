@@ -2,7 +2,6 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.MembershipDecider;
@@ -25,10 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out {@code concord members recover}; {@link RecoveryPolicy} decides. */
 public final class QuorumRecovery {
-    private static final Logger LOG = Log.of(QuorumRecovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
 
     /** Covers the restart of the Raft server and an election. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.VoterPolicy;
@@ -14,13 +13,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the number of voters while this member leads a cluster with dynamic membership; {@link VoterPolicy}
  * decides.
  */
 public final class VoterReconciler {
-    private static final Logger LOG = Log.of(VoterReconciler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
 
     private final ClusterSettings cluster;
     private final Replica replica;

@@ -1,6 +1,5 @@
 package io.concordcache.raft.member.history;
 
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,13 +7,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists the watched caches in the data directory, so that replaying the log after a restart rebuilds their history. It is only a hint:
  * without it, listeners read from other members or are notified of a gap. Thread-safe.
  */
 public final class WatchFile {
-    private static final Logger LOG = Log.of(WatchFile.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WatchFile.class);
 
     private final @Nullable Path file;
     private List<Long> saved = List.of();

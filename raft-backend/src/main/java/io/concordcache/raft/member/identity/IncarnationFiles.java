@@ -2,7 +2,6 @@ package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.IncarnationChooser;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.ratis.RatisMember;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the files of a member's incarnation (its Raft group and {@link IdentityFile}) and those of an earlier one in
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * <p>A user may keep files in {@code retired/} too. The data there counts as retired only if its identity records that.
  */
 public final class IncarnationFiles {
-    private static final Logger LOG = Log.of(IncarnationFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationFiles.class);
 
     private final Path directory;
     private final Path group;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a restarted member from taking a read lease while another member may run release 0.7.0. As the leader, that member would let a
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * says that all were. Thread-safe.
  */
 public final class PeerReleaseGuard {
-    private static final Logger LOG = Log.of(PeerReleaseGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PeerReleaseGuard.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Set<String> OLDER_RELEASES = Set.of("0.6.0", "0.7.0");
 

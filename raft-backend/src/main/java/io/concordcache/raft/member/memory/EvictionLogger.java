@@ -3,14 +3,14 @@ package io.concordcache.raft.member.memory;
 import io.concordcache.raft.access.LogEscaper;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.evict.EvictionCause;
-import io.concordcache.raft.log.Log;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs the first eviction for each cache and bound, once per incarnation. Thread-safe. */
 final class EvictionLogger {
-    private static final Logger LOG = Log.of(EvictionLogger.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EvictionLogger.class);
 
     /** Bounds memory use when caches keep being created under new names. */
     private static final int MAX_REMEMBERED = 10_000;

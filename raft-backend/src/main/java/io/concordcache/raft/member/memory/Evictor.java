@@ -12,7 +12,6 @@ import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.evict.EvictionPlanner;
 import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
@@ -30,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps bounded caches within their bounds, and the store within its memory budget. The leader appends the evictions
@@ -40,7 +40,7 @@ import org.slf4j.Logger;
  * names the version that it removes, so it is harmless if it follows a later write of its key.
  */
 public final class Evictor {
-    private static final Logger LOG = Log.of(Evictor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
     /** How often reads are reported to the eviction policy; sooner if there are many. */
     private static final long REPORT_MILLIS = 100;
 

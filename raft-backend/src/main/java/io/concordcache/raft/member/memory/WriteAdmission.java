@@ -6,7 +6,6 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -17,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the replicated data within the memory budget, on the leader. An entry that does not fit is not appended: its sender retries if
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteAdmission implements LogWriter.Admission {
     private static final RateLimitedLogger REFUSALS =
-            new RateLimitedLogger(Log.of(WriteAdmission.class), 1, Duration.ofMinutes(1));
+            new RateLimitedLogger(LoggerFactory.getLogger(WriteAdmission.class), 1, Duration.ofMinutes(1));
 
     private final Supplier<@Nullable CacheState> leadingState;
     private final Supplier<DataLimit> limit;

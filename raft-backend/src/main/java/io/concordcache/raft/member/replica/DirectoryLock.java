@@ -1,6 +1,5 @@
 package io.concordcache.raft.member.replica;
 
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,12 +12,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The lock on a store's directory, against other processes and other stores in this JVM. Not thread-safe. */
 final class DirectoryLock implements AutoCloseable {
     static final String FILE = "concord.lock";
 
-    private static final Logger LOG = Log.of(DirectoryLock.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
     private static final String HELD = "io.concordcache.held.";
 
     private final Path directory;

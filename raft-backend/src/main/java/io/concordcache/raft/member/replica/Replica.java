@@ -6,7 +6,6 @@ import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This member's current state machine and the Raft server that feeds it. The {@code ReplicaSupervisor} replaces both when the log
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * no change is reported twice ({@link Listener#changed}).
  */
 public final class Replica {
-    private static final Logger LOG = Log.of(Replica.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /** Receives the events of the current Raft server, but none from a stopped one. Must not block. */
     public interface Listener {

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -19,13 +18,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the Raft server of a {@link Replica}, and restarts it after a failure or for a recovery. Once the member serves,
  * restarts and retirement exclude each other. Thread-safe.
  */
 public final class ReplicaSupervisor {
-    private static final Logger LOG = Log.of(ReplicaSupervisor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
     private static final long POLL_MILLIS = 10;
     private static final long RECOVERY_TIMEOUT_SECONDS = 30;
 

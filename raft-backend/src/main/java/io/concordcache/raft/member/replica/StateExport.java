@@ -5,7 +5,6 @@ import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -24,13 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exports a consistent copy of the whole state for a backup, through a temporary file that is deleted once it has been
  * read.
  */
 public final class StateExport {
-    private static final Logger LOG = Log.of(StateExport.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StateExport.class);
     private static final long TIMEOUT_MILLIS = 600_000;
     private static final long PAUSE_MILLIS = 100;
     private static final int CHUNK_BYTES = 64 << 10;

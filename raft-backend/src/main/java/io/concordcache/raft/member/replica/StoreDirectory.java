@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.StartException;
@@ -22,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's directory, locked against other processes. A temporary directory is deleted when the store closes or the
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * while in use, it is restored.
  */
 public final class StoreDirectory implements AutoCloseable {
-    private static final Logger LOG = Log.of(StoreDirectory.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
     private static final int CREATE_ATTEMPTS = 5;
     /** The files that a member overwrites or deletes, and whose names do not say that they are Concord's. */
     private static final List<String> RESERVED_NAMES = List.of("client-leases", "client-leases.tmp", "watched-caches");

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.storage.Directories;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Marks and deletes the directories of durability {@code memory}, including those that killed processes left. A name proves
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 final class TemporaryDirectories {
     static final String PREFIX = "concord-memory-";
 
-    private static final Logger LOG = Log.of(TemporaryDirectories.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectories.class);
 
     private TemporaryDirectories() {}
 

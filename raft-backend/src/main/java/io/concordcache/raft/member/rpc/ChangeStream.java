@@ -4,7 +4,6 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams the changes of one cache to one client, and queues them while the connection is busy. A filtered stream that has nothing to
@@ -39,7 +39,8 @@ final class ChangeStream implements ChangeListener {
      */
     private static final int MESSAGE_BYTES = 256 << 10;
 
-    private static final RateLimitedLogger NOT_SENT = new RateLimitedLogger(Log.of(ChangeStream.class));
+    private static final RateLimitedLogger NOT_SENT =
+            new RateLimitedLogger(LoggerFactory.getLogger(ChangeStream.class));
 
     /**
      * The limits that all streams of a member share.

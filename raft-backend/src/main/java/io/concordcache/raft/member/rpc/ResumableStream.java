@@ -3,7 +3,6 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.history.ChangeHistory;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
@@ -19,13 +18,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams the history of one cache to one client, as fast as the connection accepts it. It holds a cursor and no queue, and fetches from
  * other members what the local history lacks. Thread-safe.
  */
 final class ResumableStream implements ChangeHistory.Reader {
-    private static final RateLimitedLogger GAPS = new RateLimitedLogger(Log.of(ResumableStream.class));
+    private static final RateLimitedLogger GAPS = new RateLimitedLogger(LoggerFactory.getLogger(ResumableStream.class));
 
     /**
      * What the streams of a member share.

@@ -9,7 +9,6 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.Invalidation;
 import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.ratis.link.Caller;
@@ -41,6 +40,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Drives {@link SubLeases} with a clock, messages and waits. Clients of this member serve linearizable reads from their
@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  * Thread-safe.
  */
 public final class ClientLeaseManager implements LogObserver {
-    private static final Logger LOG = Log.of(ClientLeaseManager.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientLeaseManager.class);
     private static final int MAX_NEAR_ENTRIES = 1_000_000;
     /** How long a client waits before it retries a refused lease request. */
     private static final Duration REFUSAL_BACKOFF = Duration.ofMinutes(1);

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.lease;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells the next run of a member that clients may hold leases of which it does not know. */
 public interface LeaseMarker {
@@ -44,7 +44,7 @@ public interface LeaseMarker {
 
     /** A file that holds the duration in nanoseconds. */
     record MarkerFile(Path file) implements LeaseMarker {
-        private static final Logger LOG = Log.of(LeaseMarker.class);
+        private static final Logger LOG = LoggerFactory.getLogger(LeaseMarker.class);
 
         @Override
         public @Nullable Duration read() {

@@ -3,7 +3,6 @@ package io.concordcache.raft.ratis.lease;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.lease.LeaseRenewalPolicy;
 import io.concordcache.raft.lease.ReadLeases;
-import io.concordcache.raft.log.Log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,13 +14,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Drives this member's own lease in {@link ReadLeases} with a timer and messages. Renews it while the member receives linearizable reads
  * and for the keep-alive time after the last one, and releases it at shutdown. Thread-safe.
  */
 public final class ReadLeaseManager {
-    private static final Logger LOG = Log.of(ReadLeaseManager.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReadLeaseManager.class);
     private static final long RELEASE_MILLIS = 300;
 
     /** Well below the timeout of a client's lease request. */

@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.LimitedExecutor;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import org.slf4j.LoggerFactory;
 
 /**
  * Bounds the threads and the queue of a member's requests that may block. Each kind has its own, so that reads that wait for a quorum delay
@@ -22,7 +22,8 @@ public final class BlockingRequests {
     public static final Response OVERLOADED = new Response.Failed(
             Response.Failed.Kind.UNAVAILABLE, "", "too many requests are waiting on this member; retry later");
 
-    private static final RateLimitedLogger REFUSED = new RateLimitedLogger(Log.of(BlockingRequests.class));
+    private static final RateLimitedLogger REFUSED =
+            new RateLimitedLogger(LoggerFactory.getLogger(BlockingRequests.class));
     private static final int THREADS = 192;
     private static final Duration STALL_TIME = Duration.ofMillis(100);
     private static final int MAX_QUEUED_BYTES = Link.MAX_MESSAGE_BYTES;

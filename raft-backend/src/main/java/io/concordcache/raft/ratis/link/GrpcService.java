@@ -4,7 +4,6 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.link.Handshake;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
@@ -35,10 +34,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The gRPC side of a member's port: guards Ratis' protocol, and serves the streams of clients of releases up to 0.3.0. */
 public final class GrpcService {
-    private static final Logger LOG = Log.of(GrpcService.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcService.class);
     /** The minimum interval between a client's keep-alive pings. */
     private static final long MIN_KEEP_ALIVE_MILLIS = 500;
     /**

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.LogEscaper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.PeerCertificate;
 import java.io.IOException;
@@ -18,13 +17,14 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates peers that claim to be members: the certificate must name the host or the id of a known member with the
  * claimed id. A peer that merely has a trusted certificate is a client.
  */
 public final class MemberAuthenticator {
-    private static final Logger LOG = Log.of(MemberAuthenticator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberAuthenticator.class);
     private static final int MAX_REMEMBERED = 1000;
 
     /** The members that this node knows. */

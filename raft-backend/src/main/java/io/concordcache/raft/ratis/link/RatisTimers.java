@@ -1,12 +1,12 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.log.Log;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Timer;
 import java.util.stream.IntStream;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
+import org.slf4j.LoggerFactory;
 
 /** Ratis' static timers, which a leadership transfer or a snapshot starts, and which Ratis never stops. */
 public final class RatisTimers {
@@ -34,7 +34,7 @@ public final class RatisTimers {
                 }
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
-            Log.of(RatisTimers.class).warn("Ratis' timer threads cannot be stopped: {}", e.toString());
+            LoggerFactory.getLogger(RatisTimers.class).warn("Ratis' timer threads cannot be stopped: {}", e.toString());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the Ratis jars on the class path with the version that Concord is built for (ADR 20). It reads their Maven metadata and
@@ -28,7 +28,7 @@ public final class RatisVersion {
             "ratis-server",
             "ratis-server-api");
 
-    private static final Logger LOG = Log.of(RatisVersion.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RatisVersion.class);
 
     private RatisVersion() {}
 

@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
 import java.io.IOException;
@@ -13,13 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Bounds the encoded replies that a member has not yet written to its sockets. One reply at a time may exceed the limit, so that
  * any value can be read. When there is no room, the connections that hold room and do not read are closed. Thread-safe.
  */
 public final class ReplyBuffers {
-    private static final RateLimitedLogger CUT_OFF = new RateLimitedLogger(Log.of(ReplyBuffers.class));
+    private static final RateLimitedLogger CUT_OFF = new RateLimitedLogger(LoggerFactory.getLogger(ReplyBuffers.class));
 
     /** Each connection may hold this much outside the pool, so that small replies never wait for other clients. */
     private static final long ALLOWANCE_BYTES = 64 << 10;

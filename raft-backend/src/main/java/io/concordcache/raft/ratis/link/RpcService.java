@@ -4,7 +4,6 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
@@ -19,10 +18,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Concord's service on a member's port: decodes requests and passes them to a {@link Handler}. */
 public final class RpcService {
-    private static final Logger LOG = Log.of(RpcService.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RpcService.class);
     /** Handles requests; called by many threads, and must not block for long. */
     public interface Handler {
         CompletableFuture<Response> answer(Request request, Caller caller);

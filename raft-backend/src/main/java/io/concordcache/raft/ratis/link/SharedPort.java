@@ -3,7 +3,6 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.link.Handshake;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +27,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketCh
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Multiplexes a member's single port. Connections that start with {@link Handshake#magic()}, or with TLS
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * mode is refused with a reason. A dedicated thread reads the first bytes, so that a silent client blocks no other.
  */
 public final class SharedPort extends NioServerSocketChannel {
-    private static final Logger LOG = Log.of(SharedPort.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SharedPort.class);
     /** A connection that sends nothing for this long is closed. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 

@@ -3,7 +3,6 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
@@ -19,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the streams of one inbound link. Producers, the apply thread among them, only queue responses. A pool thread encodes and writes
@@ -28,7 +28,7 @@ public final class StreamSender {
     /** A client has one stream for each cache that it subscribes to. */
     static final int MAX_STREAMS = 10_000;
 
-    private static final Logger LOG = Log.of(StreamSender.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StreamSender.class);
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
     /** A stream that has queued this much is not ready. */
     private static final long MAX_QUEUED_BYTES = 32 << 10;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.CorruptDataException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the files of a log before it is opened. A {@link TornWriteDetector torn write} is dropped, with all that follows it,
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  * because dropping it would silently lose acknowledged entries.
  */
 public final class LogFiles {
-    private static final Logger LOG = Log.of(LogFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
     private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
     private static final byte[] HEADER = LogFormat.header();
 

@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.log;
 
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -9,13 +8,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides how much of the log before its snapshot a leader keeps for followers that are catching up. Without it, a
  * follower that takes longer for a snapshot than the leader takes between two never catches up. Thread-safe.
  */
 public final class LogRetention {
-    private static final Logger LOG = Log.of(LogRetention.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
     /** Covers the log between two snapshots of a small state. */
     private static final long BASE_BYTES = 256L << 20;

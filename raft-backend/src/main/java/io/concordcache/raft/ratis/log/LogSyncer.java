@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import java.io.File;
 import java.io.IOException;
 import java.util.Queue;
@@ -13,13 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The fsync thread of a log. One fsync covers all earlier writes. It starts immediately if writes wait for durability,
  * and otherwise after 100 ms. The thread also closes files, so that writers never block on the disk.
  */
 final class LogSyncer {
-    private static final Logger LOG = Log.of(LogSyncer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogSyncer.class);
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
     private static final long PERIOD_MILLIS = 100;
     private static final long CLOSE_SECONDS = 3;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.MemoryBudget;
 import java.io.FileNotFoundException;
@@ -33,6 +32,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's Raft log. It replaces Ratis' segmented log and uses the same file format. An append writes to the file on
@@ -45,7 +45,7 @@ public final class MemberLog implements RaftLog {
     /** Ratis' name for the file that stores the term and the vote ({@code RaftStorageDirectoryImpl}). */
     public static final String VOTE_FILE = "raft-meta";
 
-    private static final Logger LOG = Log.of(MemberLog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final long CLOSE_SECONDS = 3;
 

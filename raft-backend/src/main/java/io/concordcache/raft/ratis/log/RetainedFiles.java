@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the files of a Raft server in a temporary directory open, so that their content outlives a cleaner of temporary files.
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * vote, log and snapshot. Thread-safe.
  */
 public final class RetainedFiles implements AutoCloseable {
-    private static final Logger LOG = Log.of(RetainedFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedFiles.class);
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Map<Path, RandomAccessFile> files = new HashMap<>();

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -11,13 +10,14 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes purged segments, oldest first: a gap between files would fail the next start. A file that cannot be deleted stays first in
  * line. Thread-safe.
  */
 final class SegmentDeleter {
-    private static final Logger LOG = Log.of(SegmentDeleter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);
 
     private final RetainedFiles retained;
     private final ThreadFactory threads = StoreThreads.daemon("concord-purge");

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages a log's segments and their files: creation, rollover, naming and truncation. It does not know what is
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * otherwise.
  */
 final class SegmentFiles {
-    private static final Logger LOG = Log.of(SegmentFiles.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
     private static final int SEGMENT_BYTES = 4 << 20;
     /** Smaller, so that a log without files frees its entries sooner. */
     private static final int MEMORY_SEGMENT_BYTES = 1 << 18;

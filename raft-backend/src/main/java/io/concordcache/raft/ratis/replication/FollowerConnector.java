@@ -3,7 +3,6 @@ package io.concordcache.raft.ratis.replication;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a leader's links to its followers. A new leader steps down if its TLS handshakes outlast the election timeout,
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * Before a transfer of leadership, the links are opened in advance. Thread-safe.
  */
 public final class FollowerConnector {
-    private static final Logger LOG = Log.of(FollowerConnector.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerConnector.class);
 
     /** Long enough for every other voter to fail a term in between. */
     private static final long SPARE_SECONDS = 30;

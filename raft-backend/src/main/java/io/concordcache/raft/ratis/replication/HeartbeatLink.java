@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A second connection to a follower, for heartbeats while the main one is busy. On the main connection a heartbeat
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * and their replies prove only that the follower is reachable. The connection is opened on first use.
  */
 final class HeartbeatLink {
-    private static final Logger LOG = Log.of(HeartbeatLink.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLink.class);
 
     /**
      * The main connection sends a heartbeat after half the base election timeout, and the reply normally follows well

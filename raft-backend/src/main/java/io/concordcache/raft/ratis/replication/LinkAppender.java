@@ -3,7 +3,6 @@ package io.concordcache.raft.ratis.replication;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.AdaptiveTimeout;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
@@ -40,6 +39,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the leader's log to one follower over a {@link Link}. New entries are sent inline, on the appending
@@ -47,7 +47,7 @@ import org.slf4j.Logger;
  * inline.
  */
 public final class LinkAppender extends LogAppenderBase {
-    private static final Logger LOG = Log.of(LinkAppender.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LinkAppender.class);
     private static final RateLimitedLogger NOT_SENT = new RateLimitedLogger(LOG);
     /** The maximum number of requests with entries in flight. */
     private static final int MAX_OUTSTANDING = 8;

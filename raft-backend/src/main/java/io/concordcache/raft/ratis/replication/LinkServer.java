@@ -6,7 +6,6 @@ import io.concordcache.raft.link.Handshake;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.BlockingRequests;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
@@ -55,12 +54,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves a member's incoming {@link Link}s: replication requests from the leader, and calls from members and clients.
  */
 public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
-    private static final Logger LOG = Log.of(LinkServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
 
     /** The follower side of replication. */
     public interface FollowerHandler {

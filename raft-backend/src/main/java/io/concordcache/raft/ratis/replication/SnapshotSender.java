@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,10 +17,11 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends one snapshot to one follower, over a connection of its own, chunk by chunk. */
 final class SnapshotSender implements Link.Receiver {
-    private static final Logger LOG = Log.of(SnapshotSender.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
     /** The follower replies to the last chunk once the file is in place, and loads it afterwards. */
     private static final long REPLY_TIMEOUT_SECONDS = 300;
 

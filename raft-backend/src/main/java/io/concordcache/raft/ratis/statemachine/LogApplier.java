@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.commit.AppliedIndex;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.MemberLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -9,6 +8,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in log order, on the thread that first learns of the commit. Ratis' updater thread, which
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * stop at those.
  */
 final class LogApplier {
-    private static final Logger LOG = Log.of(LogApplier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogApplier.class);
     private static final long HALT_SECONDS = 5;
 
     /** The state machine. */

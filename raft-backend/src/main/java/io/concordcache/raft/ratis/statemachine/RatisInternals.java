@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.store.StartException;
@@ -21,10 +20,11 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.ResourceSemaphore;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reflective access to the internals of a Ratis 3.3.0 server. */
 public final class RatisInternals {
-    private static final Logger LOG = Log.of(RatisInternals.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
 
     private final RaftServer.Division server;
     private final Object state;

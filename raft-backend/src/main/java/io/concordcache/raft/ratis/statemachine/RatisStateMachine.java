@@ -13,7 +13,6 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.ReadLeases;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.ratis.log.MemberLog;
@@ -63,11 +62,12 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The Ratis state machine: applies the log to a {@link CacheMachine}, and loads and takes its snapshots. */
 public final class RatisStateMachine extends BaseStateMachine {
 
-    private static final Logger LOG = Log.of(RatisStateMachine.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final long UPDATER_POLL_NANOS = 2_000_000;
 
     private final LogObserver watch;

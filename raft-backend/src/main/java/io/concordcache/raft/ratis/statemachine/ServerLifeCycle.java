@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.server.DivisionInfo;
@@ -9,6 +8,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prevents two hangs of a closing Ratis server. Thread-safe.
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  * {@code close}, which then does nothing, so it would spin forever while the other thread joins it ({@code StateMachineUpdater.run}).
  */
 final class ServerLifeCycle extends LifeCycle {
-    private static final Logger LOG = Log.of(ServerLifeCycle.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ServerLifeCycle.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final RaftServer.Division server;

@@ -4,7 +4,6 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.storage.GroupDirectory;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.ratis.storage.SnapshotLoader;
@@ -35,6 +34,7 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots on a {@link SnapshotSchedule}, so that the log stays short. The apply thread only opens a view of the
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be purged.
  */
 final class SnapshotTaker {
-    private static final Logger LOG = Log.of(SnapshotTaker.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final int BUFFER = 1 << 16;
 
     private final MemberSettings settings;

@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of a Raft group. Adds the fsyncs that Ratis 3.3.0 omits: of directories, and of received snapshots.
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  * {@code sm.tmp<time>}, renames the received directory to {@code sm}, and deletes the old one.
  */
 public final class GroupDirectory {
-    private static final Logger LOG = Log.of(GroupDirectory.class);
+    private static final Logger LOG = LoggerFactory.getLogger(GroupDirectory.class);
 
     private final Path root;
     private final Path snapshots;

@@ -2,7 +2,6 @@ package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -17,6 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Protects Ratis' configuration file with a backup copy. After a failed write, Ratis 3.3.0 still moves the partial or
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * is refreshed before the log is purged beyond that index, so the log holds every newer configuration. Thread-safe.
  */
 public final class RaftConfigFileGuard {
-    private static final Logger LOG = Log.of(RaftConfigFileGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RaftConfigFileGuard.class);
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
     /** Ratis' name for the file ({@code RaftStorageDirectoryImpl}). */
     public static final String NAME = "raft-meta.conf";

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot file in a group's directory. Ratis keeps an MD5 file next to it.
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * @param index the snapshot's last index according to the file name; the content is not verified
  */
 public record SnapshotFile(Path file, long index) {
-    private static final Logger LOG = Log.of(SnapshotFile.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
 
     public static @Nullable SnapshotFile newest(List<SnapshotFile> all) {
         return all.stream().max(Comparator.comparingLong(SnapshotFile::index)).orElse(null);

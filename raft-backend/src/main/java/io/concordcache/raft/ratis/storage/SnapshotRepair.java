@@ -4,7 +4,6 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
@@ -29,6 +28,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a corrupt snapshot with another member's, before the server starts. The member keeps its log and vote, so it
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  * entries.
  */
 public final class SnapshotRepair {
-    private static final Logger LOG = Log.of(SnapshotRepair.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRepair.class);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(60);
     private static final long PAUSE_MILLIS = 200;

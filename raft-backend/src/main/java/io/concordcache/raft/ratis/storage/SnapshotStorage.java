@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,13 +16,14 @@ import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ratis' snapshot storage, extended to remember that there is no snapshot. Ratis 3.3.0 otherwise lists the directory on
  * each lookup until there is one, and it makes a lookup for each log entry.
  */
 public final class SnapshotStorage extends SimpleStateMachineStorage {
-    private static final Logger LOG = Log.of(SnapshotStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStorage.class);
 
     private final ThreadFactory threads = StoreThreads.daemon("concord-purge");
 

@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.storage;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -29,10 +28,11 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Refuses a start, with a clear reason, if Ratis would exit the JVM or silently start with different data. */
 public final class StartupChecks {
-    private static final Logger LOG = Log.of(StartupChecks.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
     public static final long MIN_FREE_BYTES = 32 << 20;
 
     /** The settings do not show whether other members exist, nor whether they have the data. */

@@ -1,7 +1,6 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.files.DurableFiles;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.MemberLog;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -13,6 +12,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the file of the term and the vote intact when an update fails. After a failed write, Ratis 3.3.0 still moves
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  * unprotected.
  */
 public final class VoteFileGuard implements RaftStorageMetadataFile {
-    private static final Logger LOG = Log.of(VoteFileGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(VoteFileGuard.class);
     public static final String NAME = MemberLog.VOTE_FILE;
 
     private final RaftStorageMetadataFile ratis;

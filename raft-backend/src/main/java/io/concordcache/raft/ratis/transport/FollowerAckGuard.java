@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.transport;
 
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.statemachine.InlineExecutor;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that a follower acknowledges only entries that it has written, since the leader counts each acknowledgement
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
  * <p>This class therefore appends requests with entries one at a time, and verifies each successful reply.
  */
 final class FollowerAckGuard {
-    private static final Logger LOG = Log.of(FollowerAckGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerAckGuard.class);
 
     /** The log operations of this member's Raft server. */
     interface Server {

@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal.json;
 
-import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.EncodingReader;
@@ -34,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encodes values of declared types as JSON, using Jackson 3 or 2. The encoding is a tag, the name of the declared type,
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  */
 public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
 
-    private static final Logger LOG = Loggers.of(JsonMarshaller.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JsonMarshaller.class);
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
     private static final int MAX_CAUSE_LENGTH = 600;

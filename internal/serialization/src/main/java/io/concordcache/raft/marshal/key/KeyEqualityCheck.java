@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal.key;
 
-import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
@@ -18,13 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests once for each class in a key whether its {@code equals} compares exactly the serialized state. It calls
  * {@code equals} with an identical copy, and with copies that each differ in one field.
  */
 final class KeyEqualityCheck {
-    private static final Logger LOG = Loggers.of(KeyMarshaller.class);
+    private static final Logger LOG = LoggerFactory.getLogger(KeyMarshaller.class);
 
     private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
         @Override
