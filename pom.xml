@@ -92,28 +92,17 @@
     <api>
       io.concordcache.admin.AdminServer
       io.concordcache.admin.AdminSettings
-      io.concordcache.admin.CacheText
-      io.concordcache.admin.EntryText
       io.concordcache.annotations.AnnotationSettings
-      io.concordcache.annotations.CacheMethods
-      io.concordcache.annotations.ClassModel
-      io.concordcache.annotations.Components
       io.concordcache.annotations.ComputeOnce
-      io.concordcache.annotations.EqualsKeyGenerator
-      io.concordcache.annotations.Invocation
-      io.concordcache.annotations.Kind
       io.concordcache.annotations.MethodKey
-      io.concordcache.annotations.MethodKeyGenerator
       io.concordcache.annotations.MethodMeter
       io.concordcache.annotations.MethodMeters
-      io.concordcache.annotations.MethodRules
       io.concordcache.annotations.MethodStatisticsMXBean
       io.concordcache.annotations.Transactions
       io.concordcache.annotations.cdi.CacheAnnotationsExtension
       io.concordcache.annotations.cdi.CacheAnnotationsLiteExtension
-      io.concordcache.annotations.cdi.CacheIntercepted
-      io.concordcache.annotations.cdi.CacheInterceptor
       io.concordcache.annotations.cdi.CacheMethodsBean
+      io.concordcache.annotations.cdi.DefaultManagerExtension
       io.concordcache.hibernate.CacheReport
       io.concordcache.hibernate.ConcordIntegrator
       io.concordcache.hibernate.ConcordRegionFactory
@@ -130,8 +119,6 @@
       io.concordcache.jcache.ConcordCacheManager
       io.concordcache.jcache.ConcordCachingProvider
       io.concordcache.jcache.ConcordConfiguration
-      io.concordcache.jcache.ConcordEntry
-      io.concordcache.jcache.DeferredInvalidations
       io.concordcache.jcache.Load
       io.concordcache.jcache.LoadMark
       io.concordcache.jcache.LoadStatistics
@@ -143,81 +130,25 @@
       io.concordcache.raft.backup.Backup
       io.concordcache.raft.backup.BackupException
       io.concordcache.raft.config.ConfigurationException
-      io.concordcache.raft.core.Amendment
-      io.concordcache.raft.core.Applied
-      io.concordcache.raft.core.Bytes
-      io.concordcache.raft.core.CacheDefinition
-      io.concordcache.raft.core.CacheInfo
-      io.concordcache.raft.core.CacheMachine
-      io.concordcache.raft.core.CacheReader
-      io.concordcache.raft.core.CacheState
-      io.concordcache.raft.core.Change
-      io.concordcache.raft.core.ClientId
-      io.concordcache.raft.core.Command
-      io.concordcache.raft.core.CommandReader
-      io.concordcache.raft.core.Condition
-      io.concordcache.raft.core.Entry
-      io.concordcache.raft.core.Expiry
-      io.concordcache.raft.core.ExpiryRule
-      io.concordcache.raft.core.FeatureLevel
-      io.concordcache.raft.core.Footprint
-      io.concordcache.raft.core.Forecast
-      io.concordcache.raft.core.HeapLayout
-      io.concordcache.raft.core.LockId
-      io.concordcache.raft.core.LogEntry
-      io.concordcache.raft.core.Mutation
-      io.concordcache.raft.core.Needs
-      io.concordcache.raft.core.Outcome
-      io.concordcache.raft.core.PrefixLock
-      io.concordcache.raft.core.Role
-      io.concordcache.raft.core.Slot
-      io.concordcache.raft.core.Stamp
-      io.concordcache.raft.core.StateView
-      io.concordcache.raft.core.WriteCheck
-      io.concordcache.raft.management.StoreBean
-      io.concordcache.raft.management.StoreMXBean
       io.concordcache.raft.marshal.ClassFilter
       io.concordcache.raft.marshal.FilterMode
       io.concordcache.raft.marshal.MarshalException
       io.concordcache.raft.marshal.Marshaller
       io.concordcache.raft.marshal.StandardMarshaller
-      io.concordcache.raft.store.Answers
-      io.concordcache.raft.store.BufferPool
-      io.concordcache.raft.store.CacheProperty
       io.concordcache.raft.store.CacheStore
-      io.concordcache.raft.store.CacheUse
-      io.concordcache.raft.store.CacheUses
-      io.concordcache.raft.store.ChangeListener
       io.concordcache.raft.store.ClusterAdmin
       io.concordcache.raft.store.ClusterStatus
-      io.concordcache.raft.store.DataBounds
-      io.concordcache.raft.store.Definitions
-      io.concordcache.raft.store.EngineMetric
-      io.concordcache.raft.store.EntryReader
       io.concordcache.raft.store.Health
-      io.concordcache.raft.store.JvmHeap
       io.concordcache.raft.store.Member
-      io.concordcache.raft.store.MemoryBudget
-      io.concordcache.raft.store.MemoryLimit
       io.concordcache.raft.store.MemoryUse
-      io.concordcache.raft.store.NearBounds
-      io.concordcache.raft.store.NearCachePool
-      io.concordcache.raft.store.Observers
       io.concordcache.raft.store.OutcomeUnknownException
       io.concordcache.raft.store.ReadLevel
       io.concordcache.raft.store.RegionUse
       io.concordcache.raft.store.RequestRejectedException
       io.concordcache.raft.store.RoleUse
-      io.concordcache.raft.store.ShardMetrics
-      io.concordcache.raft.store.StartException
       io.concordcache.raft.store.StoreException
       io.concordcache.raft.store.StoreHolder
-      io.concordcache.raft.store.StoreMetrics
-      io.concordcache.raft.store.StoreObserver
       io.concordcache.raft.store.StoreUnavailableException
-      io.concordcache.raft.store.Subscriptions
-      io.concordcache.raft.store.Succession
-      io.concordcache.raft.store.Traces
       io.concordcache.raft.store.Tracing
       io.concordcache.server.Main
       io.concordcache.spring.ConcordAutoConfiguration

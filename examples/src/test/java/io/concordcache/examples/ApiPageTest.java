@@ -105,19 +105,8 @@ class ApiPageTest {
     }
 
     @Test
-    void thePageListsWhatTheBuildChecks() throws IOException {
+    void thePageListsWhatTheJavadocShows() throws IOException {
         assertThat(typesIn(page())).containsExactlyInAnyOrderElementsOf(api());
-    }
-
-    @Test
-    void thePageListsImplementationTypesSeparately() throws IOException {
-        String page = page();
-        List<String> internal = typesIn(page.substring(page.lastIndexOf("\n## ")));
-        for (String type : api()) {
-            assertThat(internal.contains(type))
-                    .as("whether the page lists %s as internal", type)
-                    .isEqualTo(source(type).contains("<b>Internal to Concord;"));
-        }
     }
 
     @Test

@@ -204,13 +204,6 @@ public class ForwardingStore implements CacheStore {
     }
 
     @Override
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void beganAnew() {
-        onLogReset();
-    }
-
-    @Override
     public boolean canLoseCaches() {
         return store.canLoseCaches();
     }

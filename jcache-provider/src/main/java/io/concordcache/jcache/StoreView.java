@@ -410,13 +410,6 @@ final class StoreView implements InstrumentedStore {
     }
 
     @Override
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void beganAnew() {
-        onLogReset();
-    }
-
-    @Override
     public boolean canLoseCaches() {
         return store.canLoseCaches();
     }

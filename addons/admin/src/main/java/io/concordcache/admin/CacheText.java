@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and formats cache definitions for the command line and the HTTP API.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class CacheText {
     private CacheText() {}

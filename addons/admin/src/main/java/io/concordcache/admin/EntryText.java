@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts keys and values between text and the bytes that JCache stores. Unmarshals only short forms and harmless JDK
  * classes, and never loads an application class.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class EntryText {
     /** The maximum of {@code limits.value}. */

@@ -93,7 +93,7 @@ class UsageIT {
             assertThat(readUntilNearCacheServes(client, create(client, REGION))).isPositive();
             useRegion(client);
             useRegion(cluster.store("m3"));
-            var unused = cluster.store("m3").countUse("orders", () -> new CacheUse(100, 10, 50, 0));
+            var unused = cluster.store("m3").countUse("orders", () -> new CacheUse(100, 10, 50, 0, 0));
 
             awaitUsage(second, 2, 2 * rounds + 100, rounds + 10);
             assertThat(first.get("/metrics").body())

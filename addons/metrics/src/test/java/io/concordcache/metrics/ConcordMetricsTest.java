@@ -160,8 +160,8 @@ class ConcordMetricsTest {
                 .afterVersion();
         assertThat(cache).isPositive();
         metrics.bindTo(registry);
-        try (CacheStore.Subscription first = store.countUse("orders", () -> new CacheUse(5, 2, 3, 0));
-                CacheStore.Subscription second = store.countUse("orders", () -> new CacheUse(1, 1, 0, 1))) {
+        try (CacheStore.Subscription first = store.countUse("orders", () -> new CacheUse(5, 2, 3, 0, 0));
+                CacheStore.Subscription second = store.countUse("orders", () -> new CacheUse(1, 1, 0, 1, 0))) {
             assertThat(first).isNotEqualTo(second);
             metrics.refresh();
             assertThat(count("concord.cache.gets", "cache", "orders", "result", "hit"))

@@ -96,7 +96,7 @@ class ReplaceTest {
                 .hasMessageContaining("concord restore --replace");
 
         assertThat(Backup.replace(store, backup, entries -> {}))
-                .isEqualTo(new Backup.Restored(2, ENTRIES + 1, 0, List.of()));
+                .isEqualTo(new Backup.Restored(2, ENTRIES + 1, 0, List.of(), 0));
         assertThat(assertRestored(store).id()).isEqualTo(a);
         assertThat(TextCache.get(store, other, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
     }

@@ -185,7 +185,7 @@ class BackupIT {
             var contents = Backup.take(store, file(), bytes -> {});
             assertThat(contents.entries()).containsOnlyKeys("d", "hibernate:Order");
             Backup.Restored restored = Backup.restore(other, file(), entries -> {});
-            assertThat(restored).isEqualTo(new Backup.Restored(1, 0, 0, List.of("hibernate:Order")));
+            assertThat(restored).isEqualTo(new Backup.Restored(1, 0, 0, List.of("hibernate:Order"), 0));
             assertThat(other.cache("hibernate:Order")).isNull();
         }
     }

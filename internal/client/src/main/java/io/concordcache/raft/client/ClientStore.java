@@ -300,13 +300,6 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     }
 
     @Override
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void beganAnew() {
-        onLogReset();
-    }
-
-    @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         components.checkOpen();
         long began = System.nanoTime();

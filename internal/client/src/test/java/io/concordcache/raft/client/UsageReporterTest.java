@@ -29,7 +29,7 @@ class UsageReporterTest {
     });
 
     private Map<String, CacheUse> totals() {
-        return Map.of("hibernate:Item", new CacheUse(region), "orders", new CacheUse(7, 7, 0, 0));
+        return Map.of("hibernate:Item", new CacheUse(region), "orders", new CacheUse(7, 7, 0, 0, 0));
     }
 
     @Test

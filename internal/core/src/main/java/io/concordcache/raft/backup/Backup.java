@@ -82,11 +82,6 @@ public final class Backup {
         public Restored {
             leftOut = List.copyOf(leftOut);
         }
-
-        /** Creates a result without evictions. */
-        public Restored(int caches, long entries, long expired, List<String> leftOut) {
-            this(caches, entries, expired, leftOut, 0);
-        }
     }
 
     /**

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to a
  * cache with a {@link #changesRule changed rule} sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Amendment {
     private static final String OWN = "amendment.";

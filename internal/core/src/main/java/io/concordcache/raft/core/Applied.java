@@ -5,8 +5,6 @@ import java.util.List;
 /**
  * The result of applying a {@link LogEntry}.
  *
- * <p><b>Internal to Concord; not for use by applications.</b>
- *
  * @param outcomes the outcomes of each command, in order; empty unless the result is {@link Result#APPLIED} or
  *     {@link Result#REPEATED}
  * @param changes in the order in which they happened; only expirations unless the result is {@link Result#APPLIED}

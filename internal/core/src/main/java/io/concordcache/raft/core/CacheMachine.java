@@ -9,8 +9,6 @@ import java.util.TreeSet;
 /**
  * The replicated state machine: applies log entries in order. Deterministic. Confined to one thread, except for the
  * read methods of its {@link #state()}.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class CacheMachine {
     /**

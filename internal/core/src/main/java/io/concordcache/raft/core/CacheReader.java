@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one cache of a {@link CacheState} without looking it up each time. Stays valid when the cache is cleared, and
  * returns no entries once it is destroyed. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class CacheReader {
     private static final int MAX_PREFIXES = 1024;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link CacheMachine} is the only writer; other threads may call the read methods concurrently. Each read of a
  * single key is atomic. A caller that reads several keys must itself exclude {@link Command#isAtomicOverKeys()
  * multi-key commands}.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class CacheState {
     /** A chunked command is discarded unless all chunks arrive within this time on the replicated clock. */

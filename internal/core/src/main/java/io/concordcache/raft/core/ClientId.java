@@ -2,8 +2,6 @@ package io.concordcache.raft.core;
 
 /**
  * The id of a client session. {@link Command.Register} assigns it, and it is never reused.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public record ClientId(long high, long low) implements Comparable<ClientId> {
     /** The id of a client without a session, which can only register. */

@@ -3,8 +3,6 @@ package io.concordcache.raft.core;
 /**
  * Decodes a command that was reassembled from chunks, so that the core does not depend on the wire format. Must be a
  * pure function.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 @FunctionalInterface
 public interface CommandReader {

@@ -8,8 +8,6 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>The eviction policy of a bounded cache exists on the leader only. It is counted on every member, since any may
  * become the leader.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 @SuppressWarnings("EnumOrdinal") // only indexes an in-memory array
 public final class Footprint {

@@ -12,8 +12,6 @@ import java.util.List;
  * the condition fails and the sender retries. It could equal the timestamp of a later command of the same entry, so
  * nothing is predicted if a command between the two may have changed the key. Thus no condition ever holds wrongly. Not
  * thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Forecast {
     private long last = Stamp.ZERO;

@@ -3,8 +3,6 @@ package io.concordcache.raft.core;
 /**
  * How a JVM lays objects out, for estimates of heap use. Estimates are local to a member: they never affect how the log is applied.
  *
- * <p><b>Internal to Concord; not for use by applications.</b>
- *
  * @param referenceBytes 4 with compressed references, else 8
  * @param regionBytes size of a G1 region, which no small object crosses and no large one shares; 0 for other collectors
  */

@@ -12,8 +12,6 @@ import java.util.Map;
  *
  * <p>Not part of the replicated state: no outcome depends on it, and snapshots omit it. A record describes committed entries, so it stays true, and
  * losing one can only refuse a load. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class LoadHistory {
     static final int MAX_BYTES = 8 << 20;

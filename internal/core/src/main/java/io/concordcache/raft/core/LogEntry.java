@@ -5,8 +5,6 @@ import java.util.List;
 /**
  * One entry of the replicated log: commands of one client, applied together and in order.
  *
- * <p><b>Internal to Concord; not for use by applications.</b>
- *
  * @param leaderMillis the leader's wall clock when it accepted the entry, in milliseconds since the epoch
  * @param client the session; {@link ClientId#NONE} for an entry that only registers or suspends
  * @param sequence the entry's number in the session, from 1; a retry keeps its number and is applied once. 0 for

@@ -3,8 +3,6 @@ package io.concordcache.raft.core;
 /**
  * Collects the permissions that a request requires. The caller must have all of them; a request that reports none is
  * open to all.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public interface Needs {
     void role(Role role, long cacheId);

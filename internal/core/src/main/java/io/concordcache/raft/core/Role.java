@@ -2,8 +2,6 @@ package io.concordcache.raft.core;
 
 /**
  * A permission on a cache. No role implies another.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public enum Role {
     /** Read entries and subscribe to changes. */

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * A point-in-time view of a {@link CacheMachine}, in a defined order: sessions by last use; leases by holder;
  * transfers, caches and soft locks by id; keys as unsigned bytes. One other thread may read it while entries are
  * applied. {@link #close()} stops the state machine from retaining entries for it.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class StateView implements AutoCloseable {
 

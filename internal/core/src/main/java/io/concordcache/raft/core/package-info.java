@@ -6,6 +6,8 @@
  * <p>It depends only on {@code java.base} and uses no clock, randomness, threads, files or logging. Time is an
  * argument, chosen by the leader before replication. Concurrent collections are used only so that other threads can
  * read while the single writer applies entries.
+ *
+ * <p>Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.core;

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes a store as a {@link StoreMXBean} in the platform MBean server.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class StoreBean implements StoreMXBean {
     private static final String CLIENT = "client";

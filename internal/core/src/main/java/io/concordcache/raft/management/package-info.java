@@ -1,4 +1,4 @@
-/** Exposes the metrics of a store through JMX. */
+/** Exposes the metrics of a store through JMX. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.management;
 

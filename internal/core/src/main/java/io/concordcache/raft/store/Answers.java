@@ -10,8 +10,6 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Waits for the outcomes of {@link CacheStore#submit submitted} commands.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Answers {
     /** Extra wait beyond the operation timeout, so that the store's own timeout error arrives first. */

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A single-threaded scheduler whose tasks belong to no trace. The OpenTelemetry agent runs a task in the context of the thread that scheduled it, so
  * a task that schedules itself again would stay in the trace of one request forever. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public class BackgroundTimer extends ScheduledThreadPoolExecutor {
     private final Supplier<@Nullable Tracing> tracing;

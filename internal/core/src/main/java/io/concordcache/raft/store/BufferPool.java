@@ -4,8 +4,6 @@ package io.concordcache.raft.store;
  * The share of a member's buffer budget that is used for its clients: change streams, responses and the sub-lease
  * index. Each has an account and may use what the others leave free. The pool only counts; the owner of an account
  * enforces its limit. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class BufferPool implements AutoCloseable {
     private static final double SHARE_OF_BUFFERS = 0.4;

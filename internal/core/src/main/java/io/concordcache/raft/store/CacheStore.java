@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Byte-level access to the replicated caches from this JVM. Thread-safe. Unless stated otherwise, a blocking call
  * returns or throws a {@link StoreException} within {@link #operationTimeout()} plus half a second.
+ *
+ * <p>Applications pass a store to Concord's other types, and may call {@link #outage}, {@link #fatalError} and {@link #trace}. The
+ * other methods are internal and can change in any release, so do not implement this interface.
  */
 public interface CacheStore extends AutoCloseable {
 
@@ -194,17 +197,7 @@ public interface CacheStore extends AutoCloseable {
      * Notifies a client that the servers restarted with an empty log, as in-memory servers do, so that it discards what
      * it knew of the old log. Other stores ignore this.
      */
-    default void onLogReset() {
-        beganAnew();
-    }
-
-    /**
-     * The former name of {@link #onLogReset}, which calls it by default.
-     *
-     * @deprecated call and override {@link #onLogReset}
-     */
-    @Deprecated(since = "0.4.0")
-    default void beganAnew() {}
+    default void onLogReset() {}
 
     /**
      * Returns whether all caches can disappear while this store is open, because the members restarted without their

@@ -12,7 +12,7 @@ package io.concordcache.raft.store;
  */
 public record CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads, RegionUse region) {
     /** All counts zero. */
-    public static final CacheUse NONE = new CacheUse(0, 0, 0, 0);
+    public static final CacheUse NONE = new CacheUse(0, 0, 0, 0, 0);
 
     /** Creates the statistics of a cache that is no Hibernate region. */
     public CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads) {
@@ -22,11 +22,6 @@ public record CacheUse(long hits, long misses, long nearHits, long copyHits, lon
     /** Creates the statistics of a Hibernate region. */
     public CacheUse(RegionUse region) {
         this(region.localHits() + region.remoteHits(), region.misses(), 0, 0, 0, region);
-    }
-
-    /** Creates statistics without refused loads. */
-    public CacheUse(long hits, long misses, long nearHits, long copyHits) {
-        this(hits, misses, nearHits, copyHits, 0);
     }
 
     CacheUse plus(CacheUse other) {

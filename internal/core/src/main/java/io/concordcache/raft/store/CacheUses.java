@@ -9,8 +9,6 @@ import java.util.function.Supplier;
 
 /**
  * Registry of the access statistics of a store's caches, by cache name. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class CacheUses {
     /** Compared by identity, because the same supplier may be registered twice. */

@@ -144,37 +144,7 @@ public record ClusterStatus(
             regions = Map.copyOf(regions);
         }
 
-        /** Creates a status with unknown client activity. */
-        public MemberStatus(
-                Member member,
-                Role role,
-                long term,
-                long lastIndex,
-                long appliedIndex,
-                long snapshotIndex,
-                int caches,
-                long entries,
-                @Nullable String problem,
-                @Nullable LeasedClients clients,
-                @Nullable MemoryUse memory) {
-            this(
-                    member,
-                    role,
-                    term,
-                    lastIndex,
-                    appliedIndex,
-                    snapshotIndex,
-                    caches,
-                    entries,
-                    problem,
-                    clients,
-                    memory,
-                    null,
-                    null,
-                    Map.of());
-        }
-
-        /** Creates a status with unknown memory use. */
+        /** Creates a status with unknown memory use and client activity. */
         public MemberStatus(
                 Member member,
                 Role role,
@@ -186,7 +156,21 @@ public record ClusterStatus(
                 long entries,
                 @Nullable String problem,
                 @Nullable LeasedClients clients) {
-            this(member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, clients, null);
+            this(
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    problem,
+                    clients,
+                    null,
+                    null,
+                    null,
+                    Map.of());
         }
 
         /** Creates a status with unknown clients and memory use. */

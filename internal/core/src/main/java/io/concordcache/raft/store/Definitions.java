@@ -75,17 +75,6 @@ public final class Definitions {
         return update(store, name, inForce -> applyRequested(inForce, requested), by);
     }
 
-    /**
-     * The former name of {@link #request}.
-     *
-     * @deprecated use {@link #request}
-     */
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public static Changed say(CacheStore store, String name, UnaryOperator<CacheDefinition> say, Supplier<String> by) {
-        return request(store, name, say, by);
-    }
-
     private static Next applyRequested(CacheDefinition inForce, UnaryOperator<CacheDefinition> requested) {
         CacheDefinition last = Amendment.asked(inForce);
         CacheDefinition asked = Amendment.plain(requested.apply(last));
@@ -166,17 +155,6 @@ public final class Definitions {
             then = new Mutation.Put(put.value(), Amendment.life(cache.definition(), exists));
         }
         return new Command.Write(write.cacheId(), write.key(), write.when(), then, write.returning(), write.lock());
-    }
-
-    /**
-     * The former name of {@link #resolveExpiry}.
-     *
-     * @deprecated use {@link #resolveExpiry}
-     */
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public static Command.Write living(CacheStore store, CacheInfo cache, Command.Write write) {
-        return resolveExpiry(store, cache, write);
     }
 
     /**

@@ -6,8 +6,6 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Describes the heap of this JVM. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class JvmHeap {
     private static final long COMPRESSED_REFERENCES_LIMIT = 32L << 30;

@@ -7,8 +7,6 @@ import java.util.function.LongSupplier;
  * whichever has advanced more, because the first stops while a machine is suspended and the second can be set back. A wall clock that
  * jumps forward therefore ends a lease early, which costs its holder a renewal. Whoever <i>waits</i> for the end of a lease must not use
  * this clock. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class LeaseClock {
     private static final long NANOS_PER_MILLI = 1_000_000;

@@ -78,34 +78,12 @@ public record Member(String id, String host, int port) {
     }
 
     /**
-     * The former name of {@link #isLaterIncarnation}.
-     *
-     * @deprecated use {@link #isLaterIncarnation}
-     */
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean isLaterLife() {
-        return isLaterIncarnation();
-    }
-
-    /**
      * Returns a new incarnation of this member.
      *
      * @param number identifies the incarnation
      */
     public Member nextIncarnation(int number) {
         return new Member(name() + INCARNATION_SEPARATOR + HexFormat.of().toHexDigits(number), host, port);
-    }
-
-    /**
-     * The former name of {@link #nextIncarnation}.
-     *
-     * @deprecated use {@link #nextIncarnation}
-     */
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public Member nextLife(int number) {
-        return nextIncarnation(number);
     }
 
     /** Returns {@code host:port}. */

@@ -12,8 +12,6 @@ import java.util.function.Supplier;
  *
  * <p>A member gives 85 % to replicated data, 10 % to buffers, and 5 % plus any unused data share to near caches. A
  * client has no data.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class MemoryBudget implements AutoCloseable {
     /** Times {@link #DATA_SHARE}, slightly more than the half of the heap that the sizing rule gives to entries. */

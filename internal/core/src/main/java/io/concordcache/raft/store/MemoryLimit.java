@@ -3,8 +3,6 @@ package io.concordcache.raft.store;
 /**
  * The setting {@code memory.max}: a number of bytes, a percentage of the heap, or neither for the default.
  *
- * <p><b>Internal to Concord; not for use by applications.</b>
- *
  * @param bytes the limit in bytes; 0 if it is not given in bytes
  * @param percent the limit in percent of the heap, from 1 to {@value #MAX_PERCENT}; 0 if it is not given as a
  *     percentage

@@ -9,8 +9,6 @@ import java.util.function.LongSupplier;
  * Keeps all near caches of a store within one byte limit. The largest cache is shrunk first, so busy caches converge on
  * equal shares. The weight of an idle cache doubles with each generation in which it is unused, so a single busy cache
  * can take the whole limit. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class NearCachePool {
     /** A trim frees this fraction of the limit in addition, so that not every insertion needs one. */

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Times operations and notifies the {@link StoreObserver}s of a store. Does not read the clock if there are none.
  * Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Observers {
     private final List<StoreObserver> all = new CopyOnWriteArrayList<>();

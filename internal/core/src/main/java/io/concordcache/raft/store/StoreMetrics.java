@@ -22,21 +22,11 @@ public record StoreMetrics(
         ClientActivity clientActivity) {
 
     /** The metrics of a store that collects none. */
-    public static final StoreMetrics NONE = new StoreMetrics(null, new CommitMetrics(0, 0, 0), List.of());
+    public static final StoreMetrics NONE =
+            new StoreMetrics(null, new CommitMetrics(0, 0, 0), List.of(), ShardMetrics.NONE, ClientActivity.NONE);
 
     public StoreMetrics {
         caches = List.copyOf(caches);
-    }
-
-    /** Creates metrics without client activity. */
-    public StoreMetrics(
-            @Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches, ShardMetrics sharding) {
-        this(member, commit, caches, sharding, ClientActivity.NONE);
-    }
-
-    /** Creates the metrics of a store that is no member of a shard. */
-    public StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches) {
-        this(member, commit, caches, ShardMetrics.NONE);
     }
 
     /**
@@ -77,46 +67,6 @@ public record StoreMetrics(
             long logBytes,
             long snapshotBytes,
             LeasedClients clients) {
-
-        /** Creates the metrics of a member without leased clients. */
-        public MemberMetrics(
-                String cluster,
-                String id,
-                Role role,
-                @Nullable String leader,
-                @Nullable String problem,
-                long term,
-                long elections,
-                long leaderMillis,
-                long lastIndex,
-                long commitIndex,
-                long appliedIndex,
-                long lagMillis,
-                boolean leased,
-                long barriers,
-                long readers,
-                long logBytes,
-                long snapshotBytes) {
-            this(
-                    cluster,
-                    id,
-                    role,
-                    leader,
-                    problem,
-                    term,
-                    elections,
-                    leaderMillis,
-                    lastIndex,
-                    commitIndex,
-                    appliedIndex,
-                    lagMillis,
-                    leased,
-                    barriers,
-                    readers,
-                    logBytes,
-                    snapshotBytes,
-                    LeasedClients.NONE);
-        }
 
         /** Returns the number of committed entries that this member has not applied. */
         public long lagEntries() {

@@ -11,8 +11,6 @@ import java.util.function.Consumer;
 
 /**
  * Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Subscriptions {
     /** Compared by identity, to distinguish two subscriptions of one listener. */

@@ -12,8 +12,6 @@ import java.util.function.Function;
  * that its predecessor stored. When one fails, all later ones fail too.
  *
  * <p>Only one thread at a time may submit; see {@link CacheStore#submit(Command.Write, Succession)}.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Succession {
     /** A version that no entry has. */

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the optional {@link Tracing} of one store; calls create no spans if there is none. Thread-safe.
- *
- * <p><b>Internal to Concord; not for use by applications.</b>
  */
 public final class Traces {
     private volatile @Nullable Tracing tracing;

@@ -499,13 +499,6 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         home.onLogReset();
     }
 
-    @Override
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void beganAnew() {
-        onLogReset();
-    }
-
     /** Only the home shard defines caches. The client of each other shard handles the rollbacks of its own log. */
     @Override
     public long rollbacks() {
