@@ -190,7 +190,7 @@ class RegionConfigurationTest {
         assertThat(definition(ITEMS).expiry()).isNotEqualTo(ExpiryRule.ETERNAL);
 
         open("", Map.of("max-entries", "6"));
-        assertThat(definition(ITEMS).maxEntries()).as("as in 0.2.0").isEqualTo(6);
+        assertThat(definition(ITEMS).maxEntries()).isEqualTo(10_000);
     }
 
     @Test

@@ -11,9 +11,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.ExpiryAttribute;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import javax.cache.CacheException;
 
@@ -53,7 +51,6 @@ final class DefinitionTranslator {
                 configuration.maxEntries().orElse(ofSettings.maxEntries()),
                 configuration.maxBytes().orElse(ofSettings.maxBytes()),
                 attributes);
-        Set<CacheProperty> newlyEffective = EnumSet.noneOf(CacheProperty.class);
         for (CacheProperty property : CacheProperty.values()) {
             boolean isByCode = switch (property) {
                 case MAX_ENTRIES -> configuration.maxEntries().isPresent();
@@ -63,21 +60,17 @@ final class DefinitionTranslator {
             definition = isByCode
                     ? Source.CODE.mark(property, definition)
                     : property.withOrigin(definition, property.origin(ofSettings));
-            if (!isByCode && CacheResolver.isNewlyEffective(settings, cacheName, property)) {
-                newlyEffective.add(property);
-            }
         }
         // Adds the partitioning; the other values already have the higher precedence.
         return new DefinitionRequest(
-                CacheResolver.requestedBy(settings, CacheResolver.merge(definition, ofSettings)), true, newlyEffective);
+                CacheResolver.requestedBy(settings, CacheResolver.merge(definition, ofSettings)), true);
     }
 
     /** For a cache that is opened without a configuration. */
     static DefinitionRequest request(String cacheName, ConcordSettings settings) {
         return new DefinitionRequest(
                 CacheResolver.requestedBy(settings, CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName)),
-                false,
-                Set.of());
+                false);
     }
 
     /** @throws CacheException if the existing cache has different types, which cannot be changed */

@@ -11,14 +11,12 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -82,9 +80,6 @@ final class ConcordProperties {
     private final List<ConfigurationPropertySource> sources;
     private final Properties found = new Properties();
 
-    /** The keys of caches whose names release 0.2.0 read differently. */
-    private final Set<String> newlyEffective = new HashSet<>();
-
     ConcordProperties(ConfigurableEnvironment environment) {
         this.environment = environment;
         binder = Binder.get(environment);
@@ -115,7 +110,6 @@ final class ConcordProperties {
         }
         return new SettingsLoader(Map.of(), Map.of())
                 .load(file(), loader, found)
-                .withNewlyEffective(newlyEffective)
                 .withApplication(
                         binder.bind("spring.application.name", String.class).orElse(""));
     }
@@ -220,9 +214,7 @@ final class ConcordProperties {
         CachePropertyName property = CachePropertyName.parse(name);
         ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
         if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
-            boolean hasPunctuation = !name.contains("[") && !property.cache().matches("[\\w.-]*");
-            readCacheSetting(
-                    property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
+            readCacheSetting(property, written.getProperty(name), PropertySourceOrigin.get(written, name));
         } else if (isKnown(parsed)) {
             checkList(parsed);
         } else if (RegionPropertyName.parse(name) == null) {
@@ -247,8 +239,7 @@ final class ConcordProperties {
                     .forEach(cache -> readCacheSetting(
                             new CachePropertyName(cache, property.setting()),
                             variable.getValue(),
-                            variable.getOrigin(),
-                            !cache.equals(property.cache())));
+                            variable.getOrigin()));
         } else if (isKnown(name)) {
             checkList(name);
         } else if (HIBERNATE.isAncestorOf(name)) {
@@ -281,12 +272,8 @@ final class ConcordProperties {
     }
 
     /** The first source that has the property wins. */
-    private void readCacheSetting(
-            CachePropertyName property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
+    private void readCacheSetting(CachePropertyName property, @Nullable Object value, @Nullable Origin origin) {
         if (value != null && !found.containsKey(PREFIX + property.key())) {
-            if (isNewlyEffective) {
-                newlyEffective.add(property.key());
-            }
             put(property.key(), property.setting(), environment.resolvePlaceholders(value.toString()), origin);
         }
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.CacheManager;
 
-/** Properties that release 0.2.0 ignored do not evict the entries of a cache that it created. */
+/** Properties do not evict the entries of a cache that release 0.2.0 created. That release ignored some of them. */
 class UpgradedCacheTest {
     private static void createAsRelease020(CacheStore store, String name) {
         Map<String, String> attributes =
@@ -22,7 +22,7 @@ class UpgradedCacheTest {
     }
 
     @Test
-    void onlyAPropertyThatCountedBeforeLowersABound() {
+    void noPropertyLowersABoundWithoutAnOrigin() {
         Boot.with()
                 .withUserConfiguration(Quotes.Application.class)
                 .withPropertyValues(
@@ -44,7 +44,7 @@ class UpgradedCacheTest {
                     assertThat(store.cache("orders.new").definition().maxEntries())
                             .isEqualTo(5);
                     assertThat(store.cache("carts.old").definition().maxEntries())
-                            .isEqualTo(6);
+                            .isEqualTo(10_000);
                 });
     }
 }

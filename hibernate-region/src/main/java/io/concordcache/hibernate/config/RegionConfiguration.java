@@ -10,7 +10,6 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 
@@ -54,7 +53,7 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheSettings.Near near = store.cacheSettings(cacheName, alias).near();
         Long nearEntries = hibernate.nearEntries(qualified, name, kind);
         return new RegionConfiguration(
-                onHomeShard(new DefinitionRequest(CacheResolver.requestedBy(store, definition), false, Set.of())),
+                onHomeShard(new DefinitionRequest(CacheResolver.requestedBy(store, definition), false)),
                 nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
                 CacheResolver.specificKeys(store, cacheName, alias).stream()
                         .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))

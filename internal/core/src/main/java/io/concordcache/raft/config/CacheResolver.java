@@ -145,12 +145,6 @@ public final class CacheResolver {
         return settings.effective().stream().filter(setting -> setting.origin().source() != Origin.Source.DEFAULT);
     }
 
-    /** Returns whether the cache gets this value from a setting that release 0.2.0 ignored. */
-    public static boolean isNewlyEffective(ConcordSettings settings, String cacheName, CacheProperty property) {
-        EffectiveSetting setting = deciding(settings, property, cacheName);
-        return setting != null && setting.origin().isNewlyEffective();
-    }
-
     /** Returns the full keys that are set for the cache by name or pattern, excluding {@code caches.default}. */
     public static List<String> specificKeys(ConcordSettings settings, String cacheName, String... aliases) {
         List<String> layers = settings.matchingLayers(cacheName, aliases)
@@ -195,13 +189,15 @@ public final class CacheResolver {
             Source before = Source.of(property, last);
             boolean isAltered = !property.isSame(last, inForce);
             boolean replaces;
-            if (isGeneral(property, wanted) && isProtected(property, last, inForce, wanted)) {
+            if (before == null && evicts(property, inForce, wanted)) {
+                replaces =
+                        false; // release 0.2.0 recorded no origins, and ignored some of the settings that apply today
+            } else if (isGeneral(property, wanted) && isProtected(property, last, inForce, wanted)) {
                 replaces = false;
             } else if (source == Source.HIBERNATE || (request.isOwner() && source != Source.SERVER)) {
-                boolean isUpgrade = before == null && request.newlyEffective().contains(property);
-                replaces = !isUpgrade || (!isAltered && !evicts(property, last, wanted));
+                replaces = true;
             } else if (before == null) {
-                replaces = !isAltered && replacesDefaultWithoutLoss(property, last, wanted);
+                replaces = !isAltered && isDefault(property, last);
             } else {
                 replaces = before.compareTo(source) <= 0 && (!isAltered || source == Source.APPLICATION);
             }
@@ -247,20 +243,16 @@ public final class CacheResolver {
                 .toList();
     }
 
-    /**
-     * Without a recorded origin, any non-default value may have come from code. A TTL affects only later writes, but a
-     * lower bound evicts.
-     */
-    private static boolean replacesDefaultWithoutLoss(
-            CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
-        return property.isSame(last, specifiedBy(Source.DEFAULT, ConcordSettings.defaults(), last.name()))
-                && !evicts(property, last, wanted);
+    /** Without a recorded origin, any other value may have come from code. */
+    private static boolean isDefault(CacheProperty property, CacheDefinition last) {
+        return property.isSame(last, specifiedBy(Source.DEFAULT, ConcordSettings.defaults(), last.name()));
     }
 
-    private static boolean evicts(CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
+    /** A TTL affects only later writes, but a lower bound evicts. */
+    private static boolean evicts(CacheProperty property, CacheDefinition inForce, CacheDefinition wanted) {
         return switch (property) {
-            case MAX_ENTRIES -> wanted.maxEntries() < last.maxEntries();
-            case MAX_BYTES -> wanted.maxBytes() < last.maxBytes();
+            case MAX_ENTRIES -> wanted.maxEntries() < inForce.maxEntries();
+            case MAX_BYTES -> wanted.maxBytes() < inForce.maxBytes();
             case TIME_TO_LIVE -> false;
         };
     }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,20 +156,6 @@ public record ConcordSettings(
                     .append(")\n");
         }
         return out.toString();
-    }
-
-    /** Returns a copy with these full keys marked as {@linkplain Origin#isNewlyEffective newly effective}. */
-    public ConcordSettings withNewlyEffective(Set<String> keys) {
-        List<EffectiveSetting> marked = effective.stream()
-                .map(each -> keys.contains(each.key())
-                        ? new EffectiveSetting(
-                                each.key(),
-                                each.shown(),
-                                new Origin(each.origin().source(), each.origin().detail(), true))
-                        : each)
-                .toList();
-        return new ConcordSettings(
-                node, caches, serializationAllow, serializationFilter, singleNodeFilter, maxDepth, marked, application);
     }
 
     /** Returns a copy with this {@link #application}. */

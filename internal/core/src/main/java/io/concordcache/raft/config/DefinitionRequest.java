@@ -8,7 +8,6 @@ import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,14 +20,9 @@ import org.slf4j.LoggerFactory;
  * @param definition for a cache that does not exist yet, with the origin of each value
  * @param isOwner whether the node knows the application's code, so that its code and its settings for this cache
  *     replace a value of any source
- * @param newlyEffective the values from settings that release 0.2.0 ignored; they never lower a bound of a cache that it created
  */
-public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set<CacheProperty> newlyEffective) {
+public record DefinitionRequest(CacheDefinition definition, boolean isOwner) {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionRequest.class);
-
-    public DefinitionRequest {
-        newlyEffective = Set.copyOf(newlyEffective);
-    }
 
     /**
      * Adds the server's settings for the values that this node leaves unspecified. Blocks on a client.
@@ -40,9 +34,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
                         && PartitioningResolver.isSpecified(definition)
                 ? this
                 : new DefinitionRequest(
-                        CacheResolver.merge(definition, store.serverDefinition(definition.name())),
-                        isOwner,
-                        newlyEffective);
+                        CacheResolver.merge(definition, store.serverDefinition(definition.name())), isOwner);
     }
 
     /**
@@ -51,7 +43,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
      * @throws ConfigurationException if a setting asks for partitioning by the cache's name
      */
     public DefinitionRequest onHomeShard() {
-        return new DefinitionRequest(PartitioningResolver.onHomeShard(definition), isOwner, newlyEffective);
+        return new DefinitionRequest(PartitioningResolver.onHomeShard(definition), isOwner);
     }
 
     /** Logs a warning if this request and the existing cache disagree on partitioning, which cannot be changed. */

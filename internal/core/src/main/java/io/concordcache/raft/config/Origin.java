@@ -5,13 +5,8 @@ package io.concordcache.raft.config;
  *
  * @param source the kind of source
  * @param detail the file and line, or the name of the variable, property or option; may be empty
- * @param isNewlyEffective whether release 0.2.0 ignored a value in this place
  */
-public record Origin(Source source, String detail, boolean isNewlyEffective) {
-    Origin(Source source, String detail) {
-        this(source, detail, false);
-    }
-
+public record Origin(Source source, String detail) {
     /** The kinds of sources, in increasing precedence. */
     public enum Source {
         /** Not configured. */
