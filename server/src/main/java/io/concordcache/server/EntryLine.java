@@ -1,6 +1,5 @@
 package io.concordcache.server;
 
-import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
@@ -8,9 +7,7 @@ import io.concordcache.admin.EntryText;
 import io.concordcache.admin.write.DeclaredValueType;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Base64;
@@ -68,48 +65,34 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     }
 
     /**
-     * Parses one JSON object. Converts the key and the value to the types that the cache declares, except base64, which
+     * Reads one JSON object. Converts the key and the value to the types that the cache declares, except base64, which
      * is raw bytes.
      *
      * @param keyType the type of a key that is a plain string or number; null for the cache's key type
      * @param unknownField receives the name of each field that is skipped
-     * @throws IllegalArgumentException if the text is not a valid entry of this cache; the message says what is wrong,
-     *     and where
+     * @throws IllegalArgumentException if it is not a valid entry of this cache; the message says what is wrong
      */
     static EntryLine read(
-            String line, CacheDefinition cache, EntryText.@Nullable KeyType keyType, Consumer<String> unknownField) {
+            JsonReader in, CacheDefinition cache, EntryText.@Nullable KeyType keyType, Consumer<String> unknownField)
+            throws IOException {
         Bytes key = null;
         Bytes value = null;
         Long millisLeft = null;
-        JsonReader in = new JsonReader(new StringReader(line));
-        in.setStrictness(Strictness.STRICT);
-        try {
-            require(in.peek() == JsonToken.BEGIN_OBJECT, "invalid JSON object: found " + kind(in));
-            in.beginObject();
-            while (in.hasNext()) {
-                String name = in.nextName();
-                switch (name) {
-                    case "key" -> key = key(in, cache, keyType);
-                    case "value" -> value = value(in, cache);
-                    case "ttl-ms" -> millisLeft = millis(in);
-                    default -> {
-                        in.skipValue();
-                        unknownField.accept(name);
-                    }
+        require(in.peek() == JsonToken.BEGIN_OBJECT, "invalid JSON object: found " + kind(in));
+        in.beginObject();
+        while (in.hasNext()) {
+            String name = in.nextName();
+            switch (name) {
+                case "key" -> key = key(in, cache, keyType);
+                case "value" -> value = value(in, cache);
+                case "ttl-ms" -> millisLeft = millis(in);
+                default -> {
+                    in.skipValue();
+                    unknownField.accept(name);
                 }
             }
-            in.endObject();
-            require(in.peek() == JsonToken.END_DOCUMENT, "invalid JSON object: unexpected text follows it");
-        } catch (IOException e) {
-            if (e instanceof EOFException || (line.startsWith("{") && !line.endsWith("}"))) {
-                throw new IllegalArgumentException("invalid JSON object: it is truncated", e);
-            }
-            String place = in.getPath().replace("$.", "").replace("$", "");
-            throw new IllegalArgumentException(
-                    "invalid JSON object: missing or unexpected quote, comma, colon or bracket"
-                            + (place.isEmpty() ? "" : ", at or after '" + place + "'"),
-                    e);
         }
+        in.endObject();
         if (key == null || value == null) {
             throw new IllegalArgumentException("an entry needs a key and a value");
         }

@@ -20,10 +20,10 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.TextFile;
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -146,11 +146,11 @@ final class TransferCommands {
 
         @Override
         int run(RoutingStore store) {
-            try (BufferedReader text = TextFile.open(file)) {
+            try (Reader text = TextFile.open(file)) {
                 CacheInfo cache = ConnectionOptions.cache(store, cacheName);
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
-                JsonObjectSplitter texts = new JsonObjectSplitter(text);
-                for (EntryLine entry = next(texts, cache); entry != null; entry = next(texts, cache)) {
+                EntryReader entries = new EntryReader(text, cache.definition(), keyType);
+                for (EntryLine entry = next(entries); entry != null; entry = next(entries)) {
                     Mutation put = new Mutation.Put(entry.value(), expiry(entry, cache.definition()));
                     batch.put(entry.key(), new Command.Write(cache.id(), entry.key(), Condition.ANY, put));
                     if (batch.size() == BATCH_SIZE) {
@@ -163,8 +163,7 @@ final class TransferCommands {
             } catch (NoSuchFileException | FileNotFoundException e) {
                 throw new IllegalArgumentException("there is no file " + file, e);
             } catch (CharacterCodingException e) {
-                throw new IllegalArgumentException(
-                        file + " is neither UTF-8 nor UTF-16; save it as UTF-8" + soFar(), e);
+                throw new IllegalArgumentException(file + " " + TextFile.NOT_UTF_8 + soFar(), e);
             } catch (IOException e) {
                 throw new IllegalArgumentException(file + " cannot be read: " + e + soFar(), e);
             }
@@ -193,15 +192,12 @@ final class TransferCommands {
             }
         }
 
-        private @Nullable EntryLine next(JsonObjectSplitter texts, CacheInfo cache) throws IOException {
+        private @Nullable EntryLine next(EntryReader entries) throws IOException {
             try {
-                String text = texts.next();
-                return text == null
-                        ? null
-                        : EntryLine.read(text, cache.definition(), keyType, field -> warnOfField(field, texts.line()));
+                return entries.next(field -> warnOfField(field, entries.line()));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        file + ", line " + texts.line() + ": " + e.getMessage() + soFar(), e);
+                        file + ", line " + entries.line() + ": " + e.getMessage() + soFar(), e);
             }
         }
 

@@ -314,7 +314,9 @@ class CommandsTest {
         assertThat(out()).containsPattern("value +3");
         Files.write(file, array.getBytes(StandardCharsets.ISO_8859_1));
         assertThat(run("import to " + file)).isEqualTo(1);
-        assertThat(err.toString()).contains("is neither UTF-8 nor UTF-16").hasLineCount(1);
+        assertThat(err.toString())
+                .contains("is not UTF-8; save the file as UTF-8")
+                .hasLineCount(1);
         assertThat(run("import to " + directory.resolve("none"))).isEqualTo(1);
         assertThat(err.toString()).contains("there is no file").hasLineCount(1);
         assertThat(run("cache destroy from --yes")).isZero();

@@ -7,6 +7,7 @@ import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.core.Bytes;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,15 +23,28 @@ class EntryLineTest {
         return EntryText.value(value);
     }
 
-    private static EntryLine read(String line) {
-        return EntryLine.read(line, CacheText.definition("untyped", null, null, null), null, field -> {});
+    private static EntryReader reader(Reader text) {
+        return new EntryReader(text, CacheText.definition("untyped", null, null, null), null);
+    }
+
+    private static List<EntryLine> entries(EntryReader reader) throws IOException {
+        List<EntryLine> entries = new ArrayList<>();
+        for (EntryLine each = reader.next(field -> {}); each != null; each = reader.next(field -> {})) {
+            entries.add(each);
+        }
+        return entries;
+    }
+
+    private static List<EntryLine> read(String text) throws IOException {
+        return entries(reader(new StringReader(text)));
     }
 
     @Test
-    void entriesRoundTrip() {
+    void entriesRoundTrip() throws IOException {
         List<Object> values = List.of(
                 "",
                 "text",
+                "\uFFFD",
                 "\"quoted\"\n\u0000\ud83d\ude00",
                 1L,
                 Long.MIN_VALUE,
@@ -44,11 +58,11 @@ class EntryLineTest {
             for (Object value : values) {
                 String line = EntryLine.write(bytes(key), bytes(value), 5L);
                 assertThat(line).doesNotContain("\n");
-                assertThat(read(line)).isEqualTo(new EntryLine(bytes(key), bytes(value), 5L));
+                assertThat(read(line)).containsExactly(new EntryLine(bytes(key), bytes(value), 5L));
             }
         }
         Bytes raw = Bytes.wrap(new byte[] {(byte) 0xff, 0, 1});
-        assertThat(read(EntryLine.write(raw, raw, null))).isEqualTo(new EntryLine(raw, raw, null));
+        assertThat(read(EntryLine.write(raw, raw, null))).containsExactly(new EntryLine(raw, raw, null));
     }
 
     @Test
@@ -63,7 +77,10 @@ class EntryLineTest {
             quoteCharacter = '`',
             value = {
                 "x | invalid JSON object",
-                "[] | invalid JSON object",
+                "[[]] | invalid JSON object: found an array",
+                "{key:\"k\",\"value\":\"v\"} | invalid JSON object",
+                "// a comment | invalid JSON object",
+                "[{\"key\":\"k\",\"value\":'v'}] | at or after 'value'",
                 "{\"key\":\"k\"} | needs a key and a value",
                 "{\"key\":\"k\",\"value\":\"v\"} x | invalid JSON object",
                 "{\"key\":\"k\",\"value\":1} | the value must be a string, or an object with long, int or base64, not a number",
@@ -90,18 +107,9 @@ class EntryLineTest {
     }
 
     @Test
-    void aTimeToLiveOfNullCountsAsAbsent() {
+    void aTimeToLiveOfNullCountsAsAbsent() throws IOException {
         assertThat(read("{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":null}"))
-                .isEqualTo(new EntryLine(bytes("k"), bytes("v"), null));
-    }
-
-    private static List<EntryLine> entries(String text) throws IOException {
-        JsonObjectSplitter texts = new JsonObjectSplitter(new StringReader(text));
-        List<EntryLine> entries = new ArrayList<>();
-        for (String each = texts.next(); each != null; each = texts.next()) {
-            entries.add(read(each));
-        }
-        return entries;
+                .containsExactly(new EntryLine(bytes("k"), bytes("v"), null));
     }
 
     @ParameterizedTest
@@ -111,14 +119,14 @@ class EntryLineTest {
                 "\r\n{A}\r\n\r\n{B}",
                 "[{A},{B}]",
                 "[\n  {A},\n  {B}\n]\n",
-                "[\n\n{A}\n,{B},\n]",
-                "[{A}]\n[{B}]",
+                "[\n\n{A}\n,{B}\n]",
+                "[{A}]\n[]\n[{B}]",
                 "{\n  A\n}\n{\n  B\n}\n"
             })
     void readsJsonLinesAndArrays(String form) throws IOException {
         String text = form.replace("A", "\"key\": \"{a}\\\"\", \"value\": {\"long\": 1}")
                 .replace("B", "\"key\":\"b\",\"value\":\"]\"");
-        assertThat(entries(text))
+        assertThat(read(text))
                 .containsExactly(
                         new EntryLine(bytes("{a}\""), bytes(1L), null), new EntryLine(bytes("b"), bytes("]"), null));
     }
@@ -128,22 +136,32 @@ class EntryLineTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{A}#{A#{A}#{A} | 2 | truncated",
-                "{A}#{\"key\":\"k#{A} | 2 | truncated",
+                "{A}#{A#{A}#{A} | 2 | missing or unexpected quote, comma, colon or bracket, at or after 'value'",
+                "{A}#{\"key\":\"k#{A} | 2 | missing or unexpected quote",
+                "{A}##{A# | 3 | truncated",
                 "{A}#x{A} | 2 | invalid JSON object",
+                "{A}#17#{A} | 2 | found a number",
+                "[#{A},#{#\"key\":\"k\"#}#] | 3 | needs a key and a value",
                 "[{A}#{A}] | 2 | a comma is missing",
+                "[{A},#] | 2 | a comma is missing or extra",
                 "[{A},#{A} | 2 | its ] is missing",
             })
-    void reportsSyntaxErrorsWithTheirLine(String form, int line, String error) {
-        JsonObjectSplitter texts = new JsonObjectSplitter(new StringReader(
-                form.replace("A", "\"key\":\"k\",\"value\":\"v\"").replace("#", "\n")));
-        assertThatThrownBy(() -> {
-                    for (String each = texts.next(); each != null; each = texts.next()) {
-                        assertThat(read(each)).isNotNull();
-                    }
-                })
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(error);
-        assertThat(texts.line()).isEqualTo(line);
+    void reportsErrorsWithTheirLine(String form, int line, String error) {
+        for (String lineBreak : List.of("\n", "\r\n")) {
+            EntryReader reader = reader(new StringReader(
+                    form.replace("A", "\"key\":\"k\",\"value\":\"v\"").replace("#", lineBreak)));
+            assertThatThrownBy(() -> entries(reader))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(error);
+            assertThat(reader.line()).isEqualTo(line);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',' '", "[,','"})
+    void readsOnlyAsFarAsTheEntryNeeds(String start, String separator) throws IOException {
+        StringReader text = new StringReader(start + ("{\"key\":\"k\",\"value\":\"v\"}" + separator).repeat(10_000));
+        assertThat(reader(text).next(field -> {})).isEqualTo(new EntryLine(bytes("k"), bytes("v"), null));
+        assertThat(text.skip(Long.MAX_VALUE)).as("unread characters").isGreaterThan(200_000);
     }
 }
