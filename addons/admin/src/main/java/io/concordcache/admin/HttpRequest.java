@@ -3,6 +3,7 @@ package io.concordcache.admin;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -131,11 +132,11 @@ final class HttpRequest {
         }
     }
 
-    /** Splits a path into its decoded segments. */
+    /** Splits a path into its decoded segments. Unlike in a query, a plus is not a space. */
     static List<String> segments(String rawPath) {
         List<String> segments = new ArrayList<>();
         for (String segment : rawPath.substring(1).split("/", -1)) {
-            segments.add(decode(segment, false));
+            segments.add(decode(segment.replace("+", "%2B")));
         }
         return segments;
     }
@@ -148,37 +149,24 @@ final class HttpRequest {
         }
         for (String each : rawQuery.split("&", -1)) {
             String[] parts = each.split("=", 2);
-            String value = parts.length == 2 ? decode(parts[1], true) : "";
-            if (parameters.put(decode(parts[0], true), value) != null) {
-                throw ProblemException.badRequest("the parameter '" + decode(parts[0], true) + "' is given twice");
+            String value = parts.length == 2 ? decode(parts[1]) : "";
+            if (parameters.put(decode(parts[0]), value) != null) {
+                throw ProblemException.badRequest("the parameter '" + decode(parts[0]) + "' is given twice");
             }
         }
         return parameters;
     }
 
-    private static String decode(String text, boolean plusIsSpace) {
-        byte[] bytes = new byte[text.length() * 3];
-        int count = 0;
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '%') {
-                if (i + 2 >= text.length()
-                        || Character.digit(text.charAt(i + 1), 16) < 0
-                        || Character.digit(text.charAt(i + 2), 16) < 0) {
-                    throw ProblemException.badRequest("the URL has a % that is not followed by two hex digits");
-                }
-                bytes[count++] = (byte) Integer.parseInt(text.substring(i + 1, i + 3), 16);
-                i += 2;
-            } else {
-                byte[] utf8 = String.valueOf(c == '+' && plusIsSpace ? ' ' : c).getBytes(StandardCharsets.UTF_8);
-                System.arraycopy(utf8, 0, bytes, count, utf8.length);
-                count += utf8.length;
-            }
-        }
+    /**
+     * Decodes a part of a {@link java.net.URI}, whose escapes are well-formed. It goes through bytes, because {@link URLDecoder} would
+     * replace invalid UTF-8, and so name another key.
+     */
+    private static String decode(String text) {
+        byte[] bytes = URLDecoder.decode(text, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1);
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes, 0, count))
+                    .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException e) {
             throw ProblemException.badRequest("the URL is not valid UTF-8");

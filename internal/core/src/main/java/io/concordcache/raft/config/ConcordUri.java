@@ -1,9 +1,7 @@
 package io.concordcache.raft.config;
 
-import java.io.ByteArrayOutputStream;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.util.ArrayList;
@@ -33,7 +31,6 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     private static final String SERVERS = "//";
     private static final Pattern DRIVE = Pattern.compile("/[A-Za-z]:");
     private static final Pattern DRIVE_AS_HOST = Pattern.compile("//[A-Za-z]:/");
-    private static final int HEX = 16;
 
     enum Kind {
         LOCAL,
@@ -149,33 +146,20 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
         return new ArrayList<>(values.values());
     }
 
-    /**
-     * Decodes as in RFC 3986: only %XX is special, and a plus stays a plus. Stricter than {@link URI}, which accepts
-     * invalid UTF-8.
-     */
+    /** Decodes as in RFC 3986, where a plus stays a plus, and rejects invalid UTF-8. */
     private static String decode(URI uri, String encoded) {
-        if (encoded.indexOf('%') < 0) {
-            return encoded;
-        }
-        byte[] from = encoded.getBytes(StandardCharsets.UTF_8);
-        ByteArrayOutputStream to = new ByteArrayOutputStream(from.length);
-        for (int i = 0; i < from.length; i++) {
-            if (from[i] != '%') {
-                to.write(from[i]);
-                continue;
-            }
-            // java.net.URI has already validated the two digits.
-            to.write(Character.digit(from[++i], HEX) * HEX + Character.digit(from[++i], HEX));
-        }
+        String decoded;
         try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(to.toByteArray()))
-                    .toString();
-        } catch (CharacterCodingException e) {
+            decoded = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) { // java.net.URI allows a bare % in an IPv6 address
             throw new ConfigurationException(
-                    "the cache manager's URI " + show(uri) + " is not UTF-8 after percent-decoding", e);
+                    "the cache manager's URI " + show(uri) + " has a % without two hex digits; write %25", e);
         }
+        if (decoded.indexOf('\uFFFD') >= 0) {
+            throw new ConfigurationException(
+                    "the cache manager's URI " + show(uri) + " is not UTF-8 after percent-decoding");
+        }
+        return decoded;
     }
 
     /** Formats the URI without its query, which may contain a secret. */

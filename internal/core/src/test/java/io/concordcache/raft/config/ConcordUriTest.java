@@ -63,6 +63,7 @@ class ConcordUriTest {
         "concord:local?=disk, contains '=disk'",
         "concord:local?a=1&&b=2, contains ''",
         "concord:local?a=1&%61=2, gives 'a' more than once",
+        "concord://[fe80::1%eth0]:7400, write %25",
         "concord:local?a=%FF, is not UTF-8"
     })
     void refusesOtherForms(String uri, String message) {
