@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** An application has settings in a file that its node does not read. */
 class UnreadFilesTest {
@@ -71,48 +69,19 @@ class UnreadFilesTest {
         assertThat(warnings(DEFAULT, DEFAULT + "?cluster.name=test")).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "application.properties, concord.servers=a:7800",
-        "config/application.properties, concord.servers[0] = a:7800",
-        "application.yml, 'version: 1|---|concord:|  servers: [a]|  own: 1'",
-        "application.yaml, 'concord.servers: a:7800'"
-    })
-    void springBootNeedsTheStarter(String file, String lines) throws IOException {
+    @Test
+    void springBootNeedsTheStarter() throws IOException {
         addSpringBoot();
-        write(file, lines.replace('|', '\n'));
         assertThat(warnings(DEFAULT, DEFAULT))
                 .singleElement()
                 .asString()
-                .contains(file + " sets concord.servers, which", "concord-spring-boot-starter");
+                .contains("runs alone", "concord.servers", "concord-spring-boot-starter");
     }
 
     @Test
-    void theCommandLineAndTheFilesOfActiveProfilesCountToo() throws IOException {
+    void springBootMayConfigureANodeWithoutTheStarter() throws IOException {
         addSpringBoot();
-        write("application.yml", "spring.profiles.active: test");
-        write("application-test.properties", "concord.servers=a:7800");
-        write("application-prod.properties", "concord.members=a:7800");
-        assertThat(warnings(DEFAULT)).singleElement().asString().contains("application-test.properties sets");
-
-        String command = System.setProperty(
-                "sun.java.command", "shop.jar --spring.profiles.active=prod --concord.servers=a:7800");
-        try {
-            assertThat(warnings(DEFAULT))
-                    .satisfiesExactly(
-                            line -> assertThat(line).startsWith("The command line sets concord.servers"),
-                            line -> assertThat(line).contains("application-prod.properties sets concord.members"));
-        } finally {
-            System.setProperty("sun.java.command", command);
-        }
-    }
-
-    @Test
-    void ownPropertiesPassedOnesAndInvalidFilesCauseNoWarning() throws IOException {
-        addSpringBoot();
-        write("application.properties", "concord.own=1\nconcord.cluster.name=test");
-        write("application.yml", "version: @project.version@");
-        write("application.yaml", "concord: &self {again: *self}");
+        assertThat(warnings(DEFAULT + "?cluster.name=test")).isEmpty();
         properties.setProperty("cluster.name", "test");
         assertThat(warnings(DEFAULT)).isEmpty();
     }

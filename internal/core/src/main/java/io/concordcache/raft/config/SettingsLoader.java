@@ -192,12 +192,9 @@ public final class SettingsLoader {
      */
     public static void warnOfUnreadFiles(@Nullable URI uri, ClassLoader application, ConcordSettings settings) {
         if (uri == null || uri.equals(DEFAULT_URI)) {
-            UnreadFileCheck.warn(
-                    application,
-                    settings.effective().stream()
-                            .filter(each -> each.origin().source() != Origin.Source.DEFAULT)
-                            .map(EffectiveSetting::key)
-                            .collect(Collectors.toSet()));
+            if (settings.effective().stream().allMatch(each -> each.origin().source() == Origin.Source.DEFAULT)) {
+                UnreadFileCheck.warn(application);
+            }
         } else if (uri.toString().contains("concord.y")) {
             UnreadFileCheck.onFileNamed(application);
         }

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 final class UnreadFileCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadFileCheck.class);
     private static final List<String> NAMES = List.of("concord.yaml", "concord.yml");
+    private static final String SPRING_BOOT = "org/springframework/boot/SpringApplication.class";
 
     /** The files that need no warning, because they have had one, or because some URI has named them. */
     private static final Set<String> HANDLED = ConcurrentHashMap.newKeySet();
@@ -30,25 +31,14 @@ final class UnreadFileCheck {
         }
     }
 
-    /** @param given the keys that other sources have set */
-    static void warn(ClassLoader loader, Set<String> given) {
-        if (given.isEmpty()) {
-            NAMES.forEach(name -> warnOfOwnFile(loader, name));
-        }
-        if (SpringBootFiles.lacksStarter(loader)) {
-            SpringBootFiles.keys(loader).forEach((file, keys) -> {
-                List<String> ignored = keys.stream()
-                        .filter(key -> SettingTable.find(key) != null && !given.contains(key))
-                        .map(key -> MessageText.shorten(SettingTable.PROPERTY_PREFIX + key))
-                        .toList();
-                if (!ignored.isEmpty() && HANDLED.add(file)) {
-                    LOG.warn(
-                            "{} sets {}, which has no effect, because only Concord's starter reads Spring Boot's properties. Add the dependency"
-                                    + " io.concordcache:concord-spring-boot-starter",
-                            file,
-                            String.join(", ", ignored));
-                }
-            });
+    /** Call it for a node that has only default settings. */
+    static void warn(ClassLoader loader) {
+        NAMES.forEach(name -> warnOfOwnFile(loader, name));
+        URL springBoot = loader.getResource(SPRING_BOOT);
+        if (springBoot != null && !MicroProfileConfig.isSpring(loader) && HANDLED.add(springBoot.toString())) {
+            LOG.warn(
+                    "This node runs alone with the default settings. Spring Boot properties such as concord.servers have no effect,"
+                            + " because only Concord's starter reads them. Add the dependency io.concordcache:concord-spring-boot-starter");
         }
     }
 
