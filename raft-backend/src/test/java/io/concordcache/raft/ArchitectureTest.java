@@ -242,7 +242,7 @@ class ArchitectureTest {
             .that()
             .doNotHaveFullyQualifiedName(R + "config.ConfigFile")
             .and()
-            .doNotHaveFullyQualifiedName(R + "config.SpringBootFiles$YamlProperties")
+            .doNotHaveFullyQualifiedName(R + "tls.TextFile")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.snakeyaml..");

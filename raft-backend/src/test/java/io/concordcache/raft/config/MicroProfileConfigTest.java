@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 class MicroProfileConfigTest {
     private static final Map<String, String> NONE = Map.of();
@@ -144,7 +145,8 @@ class MicroProfileConfigTest {
             location(MicroProfileConfig.class),
             location(Marshaller.class),
             location(library),
-            location(LoggerFactory.class)
+            location(LoggerFactory.class),
+            location(YamlUnicodeReader.class)
         };
         try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
             Class<?> type = loader.loadClass(SettingsLoader.class.getName());

@@ -162,7 +162,9 @@ class SmallClientIT {
                 directory.resolve("module-info.java"),
                 "module com.example.orders { requires cache.api; opens com.example.orders to io.concordcache.raft; }");
         List<String> command = asModule(client(servers.members()), compile(qualified));
-        command.set(command.indexOf("--add-modules") + 1, "ALL-DEFAULT,org.slf4j,com.github.benmanes.caffeine");
+        command.set(
+                command.indexOf("--add-modules") + 1,
+                "ALL-DEFAULT,org.slf4j,com.github.benmanes.caffeine,org.snakeyaml.engine");
         assertThat(run(command, 0)).as("although nothing requires that module").contains(RESULTS);
 
         String descriptor = File.pathSeparator + ownClassPath("concord-module-descriptor.*");

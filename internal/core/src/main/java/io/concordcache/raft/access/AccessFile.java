@@ -4,7 +4,6 @@ import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.TextFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +51,6 @@ final class AccessFile {
     private static final Pattern UNLIKELY_NAME = Pattern.compile("[=,;\"'“”]|^(?:dns|ip):|^\\*$");
 
     private final Path file;
-    private final TextFile.Content content;
     private final Consumer<String> warnings;
     private final Map<String, List<Grants.Grant>> certificates = new HashMap<>();
     private final Map<String, Token> tokens = new HashMap<>();
@@ -60,9 +58,8 @@ final class AccessFile {
     private final Map<String, Integer> firstLineOfToken = new LinkedHashMap<>();
     private int lineNumber;
 
-    private AccessFile(Path file, TextFile.Content content, Consumer<String> warnings) {
+    private AccessFile(Path file, Consumer<String> warnings) {
         this.file = file;
-        this.content = content;
         this.warnings = warnings;
     }
 
@@ -81,15 +78,11 @@ final class AccessFile {
 
     /** As {@link #read}, for a file with this content. */
     static Grants parse(Path file, byte[] bytes, Consumer<String> warnings) {
-        try {
-            return new AccessFile(file, TextFile.decodeLeniently(bytes), warnings).grants();
-        } catch (CharacterCodingException e) {
-            throw new StartException(file + " is not UTF-8 or UTF-16 text", e);
-        }
+        return new AccessFile(file, warnings).grants(TextFile.decode(bytes));
     }
 
-    private Grants grants() {
-        for (String line : content.text().lines().toList()) {
+    private Grants grants(String content) {
+        for (String line : content.lines().toList()) {
             lineNumber++;
             try {
                 line(strip(line));
@@ -173,7 +166,7 @@ final class AccessFile {
         to.computeIfAbsent(name, unknown -> new ArrayList<>()).add(grant);
     }
 
-    private Set<Role> roles(String list) {
+    private static Set<Role> roles(String list) {
         Set<Role> roles = EnumSet.noneOf(Role.class);
         for (String word : requireDecoded(list).split(",", -1)) {
             roles.add(
@@ -206,8 +199,8 @@ final class AccessFile {
         return pattern;
     }
 
-    private String requireDecoded(String text) {
-        if (!content.isDecoded(text)) {
+    private static String requireDecoded(String text) {
+        if (!TextFile.isDecoded(text)) {
             throw new IllegalArgumentException(TextFile.NOT_UTF_8);
         }
         return text;

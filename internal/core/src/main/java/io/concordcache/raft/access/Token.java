@@ -57,13 +57,14 @@ public final class Token {
      */
     public static Secret read(Path file) {
         try {
-            return check(
-                    new Secret(TextFile.decode(Files.readAllBytes(file))
-                            .lines()
-                            .findFirst()
-                            .orElse("")
-                            .strip()),
-                    "the file " + file);
+            String line = TextFile.decode(Files.readAllBytes(file))
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+            if (!TextFile.isDecoded(line)) {
+                throw new StartException("the token file " + file + " " + TextFile.NOT_UTF_8);
+            }
+            return check(new Secret(line.strip()), "the file " + file);
         } catch (IOException e) {
             throw new StartException("the token cannot be read: " + e, e);
         }

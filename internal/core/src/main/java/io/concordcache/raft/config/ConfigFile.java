@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.net.URLConnection;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -64,16 +63,14 @@ final class ConfigFile {
     private static final Set<String> NOTHING = Set.of("", "~", "null");
 
     private final String file;
-    private final TextFile.Content content;
     private final StreamReader reader;
     private final Iterator<Event> events;
     private final Map<String, RawValue> values = new LinkedHashMap<>();
 
-    private ConfigFile(String file, TextFile.Content content) {
+    private ConfigFile(String file, String content) {
         this.file = file;
-        this.content = content;
         String text = BEFORE_VALUE
-                .matcher(content.text())
+                .matcher(content)
                 .replaceAll(start -> Matcher.quoteReplacement(TextFile.withPlainSpaces(start.group())));
         LoadSettings settings = LoadSettings.builder().setLabel(file).build();
         this.reader = new StreamReader(settings, text);
@@ -157,14 +154,15 @@ final class ConfigFile {
             throw new ConfigurationException(
                     file + " is larger than 1MB, the limit for a configuration file; name another file");
         }
+        String content = TextFile.decode(bytes);
+        if (XML.matcher(content).lookingAt()) {
+            throw new ConfigurationException(file + NOT_XML);
+        }
+        if (content.indexOf('\0') >= 0) { // the parser would only call it a special character
+            throw new ConfigurationException(file + " " + TextFile.NOT_UTF_8);
+        }
         try {
-            TextFile.Content content = TextFile.decodeLeniently(bytes);
-            if (XML.matcher(content.text()).lookingAt()) {
-                throw new ConfigurationException(file + NOT_XML);
-            }
             return new ConfigFile(file, content).document();
-        } catch (CharacterCodingException e) {
-            throw new ConfigurationException(file + " is neither UTF-8 nor UTF-16; save it as UTF-8", e);
         } catch (MarkedYamlEngineException e) {
             Optional<Mark> mark = e.getProblemMark();
             throw new ConfigurationException(
@@ -291,7 +289,7 @@ final class ConfigFile {
     }
 
     private void rejectUnsupportedSyntax(NodeEvent node) {
-        if (node instanceof ScalarEvent scalar && !content.isDecoded(scalar.getValue())) {
+        if (node instanceof ScalarEvent scalar && !TextFile.isDecoded(scalar.getValue())) {
             throw problem(node, "this text " + TextFile.NOT_UTF_8);
         }
         if (node instanceof AliasEvent || node.getAnchor().isPresent()) {

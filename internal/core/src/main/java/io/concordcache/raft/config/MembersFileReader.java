@@ -21,11 +21,11 @@ final class MembersFileReader {
         List<Member> members = new ArrayList<>();
         int number = 0;
         try {
-            TextFile.Content content = TextFile.decodeLeniently(Files.readAllBytes(file));
-            for (String line : TextFile.withPlainSpaces(content.text()).lines().toList()) {
+            String content = TextFile.decode(Files.readAllBytes(file));
+            for (String line : TextFile.withPlainSpaces(content).lines().toList()) {
                 number++;
                 for (String word : line.replaceFirst("#.*", "").split("[,\\s]+", -1)) {
-                    if (!content.isDecoded(word)) {
+                    if (!TextFile.isDecoded(word)) {
                         throw new IllegalArgumentException(MessageText.quote(word) + " " + TextFile.NOT_UTF_8);
                     }
                     if (!word.isEmpty()) {

@@ -3,8 +3,6 @@ package io.concordcache.raft.tls;
 import io.concordcache.raft.store.StartException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -276,17 +274,15 @@ final class TlsFiles {
                             + " environment variable CONCORD_TLS_KEYSTORE_PASSWORD",
                     null);
         }
-        return text(file).lines().findFirst().orElse("").toCharArray();
+        String password = text(file).lines().findFirst().orElse("");
+        if (!TextFile.isDecoded(password)) {
+            throw bad(file, TextFile.NOT_UTF_8, null);
+        }
+        return password.toCharArray();
     }
 
-    /** Falls back to ISO 8859-1 for a legacy encoding, which preserves PEM and most passwords. */
     private static String text(Path file) throws GeneralSecurityException, IOException {
-        byte[] bytes = bytes(file);
-        try {
-            return TextFile.decode(bytes);
-        } catch (CharacterCodingException e) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
+        return TextFile.decode(bytes(file));
     }
 
     private static byte[] bytes(Path file) throws GeneralSecurityException, IOException {

@@ -112,12 +112,13 @@ class SettingsLoaderTest extends LoaderFixture {
     void readsAFileInUtf16() throws IOException {
         String uri = file("");
         for (Charset encoding : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            for (String mark : List.of("\uFEFF", "")) {
-                Files.write(
-                        directory.resolve("concord.yaml"),
-                        (mark + "# größer\r\ncluster.name: wide\r\n").getBytes(encoding));
-                assertThat(load(uri).node().clusterName()).isEqualTo("wide");
-            }
+            String text = "# größer\r\ncluster.name: wide\r\n";
+            Files.write(directory.resolve("concord.yaml"), ("\uFEFF" + text).getBytes(encoding));
+            assertThat(load(uri).node().clusterName()).isEqualTo("wide");
+            Files.write(directory.resolve("concord.yaml"), text.getBytes(encoding));
+            assertThatThrownBy(() -> load(uri))
+                    .as("without a byte order mark")
+                    .hasMessageContaining("concord.yaml is not UTF-8; save the file as UTF-8");
         }
         Files.write(directory.resolve("concord.yaml"), "cluster.name: größer".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> load(uri))

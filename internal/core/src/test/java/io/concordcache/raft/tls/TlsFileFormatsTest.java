@@ -273,6 +273,7 @@ class TlsFileFormatsTest {
     void readsWindowsTextEncodings() throws Exception {
         TestCa.Issued own = authority.issue("a", "a.example");
         TlsSettings settings = authority.write(directory, own);
+        String trust = Files.readString(file("trust.pem"));
         for (String name : List.of("key.pem", "certificate.pem", "trust.pem")) {
             String text = Files.readString(file(name)).replace("\n", "\r\n");
             Files.write(file(name), ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE));
@@ -285,6 +286,10 @@ class TlsFileFormatsTest {
         read(encrypted);
         Files.writeString(file("password"), "\uFEFF" + PASSWORD);
         read(encrypted);
+        Files.write(file("trust.pem"), ("Köln\r\n" + trust).getBytes(StandardCharsets.ISO_8859_1));
+        read(encrypted);
+        Files.write(file("password"), "größer".getBytes(StandardCharsets.ISO_8859_1));
+        assertThatThrownBy(() -> read(encrypted)).hasMessageContainingAll("password", "is not UTF-8");
     }
 
     private static Certificate certificate(byte[] bytes) throws Exception {
