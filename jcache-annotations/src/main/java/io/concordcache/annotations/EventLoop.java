@@ -1,7 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.transactions.OffloadExecutor;
-import io.concordcache.transactions.StarvationGuard;
+import io.concordcache.transactions.StandstillReporter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ final class EventLoop {
     };
 
     /** Not the application's workers, which may all be waiting for these steps. */
-    private static final Executor POOL = new StarvationGuard(
+    private static final Executor POOL = new StandstillReporter(
             "cache calls from event loops",
             new OffloadExecutor(MAX_THREADS, Duration.ofSeconds(5), THREADS),
             MAX_THREADS,

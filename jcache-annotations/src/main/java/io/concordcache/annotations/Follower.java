@@ -11,16 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class Follower {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-    /** Equal for the followers of one computation. */
-    private volatile int kind;
-
     // Guarded by this.
     private int tier = FollowerThreads.nextTier();
     private @Nullable Runnable queued;
 
     /** Returns a copy of the stage that notices waits for it, and for the stages that depend on it. */
     CompletableFuture<@Nullable Object> follow(CompletionStage<?> leader) {
-        kind = System.identityHashCode(leader);
         CompletableFuture<@Nullable Object> copy = new Awaitable<>();
         Stages.relay(() -> leader, Runnable::run, copy);
         return copy;
@@ -29,7 +25,7 @@ final class Follower {
     /** Runs the rest of the call. To be called once. */
     synchronized void resume(Runnable task) {
         queued = task;
-        FollowerThreads.execute(tier, kind, this::runQueued);
+        FollowerThreads.execute(tier, this::runQueued);
     }
 
     private synchronized void onWait() {
@@ -37,7 +33,7 @@ final class Follower {
         if (needed > tier) {
             tier = needed;
             if (queued != null) {
-                FollowerThreads.execute(tier, kind, this::runQueued);
+                FollowerThreads.execute(tier, this::runQueued);
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.concordcache.annotations;
 
-import io.concordcache.transactions.StarvationGuard;
+import io.concordcache.transactions.StandstillReporter;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -20,9 +20,9 @@ final class FollowerThreads {
     private static final long KEEP_ALIVE_MILLIS = 100;
     private static final List<ForkJoinPool> POOLS =
             Stream.generate(FollowerThreads::newPool).limit(TIERS).toList();
-    private static final List<StarvationGuard> GUARDS = POOLS.stream()
-            .map(pool -> new StarvationGuard(
-                    "resumed @ComputeOnce calls", pool, THREADS, task -> newReservedThread(pool, task)))
+    private static final List<StandstillReporter> WATCHED_POOLS = POOLS.stream()
+            .map(pool ->
+                    new StandstillReporter("resumed @ComputeOnce calls", pool, THREADS, FollowerThreads::newWatcher))
             .toList();
 
     private FollowerThreads() {}
@@ -47,8 +47,8 @@ final class FollowerThreads {
         return thread;
     }
 
-    private static Thread newReservedThread(ForkJoinPool pool, Runnable task) {
-        Thread thread = new ReservedThread(pool, task);
+    private static Thread newWatcher(Runnable task) {
+        Thread thread = new Thread(null, task, "jcache-annotations-follower", 0, false);
         thread.setContextClassLoader(null);
         thread.setDaemon(true);
         return thread;
@@ -56,22 +56,11 @@ final class FollowerThreads {
 
     /** Returns the tier for the calls that the current thread makes or waits for. */
     static int nextTier() {
-        ForkJoinPool own =
-                Thread.currentThread() instanceof ReservedThread reserved ? reserved.pool : ForkJoinTask.getPool();
+        ForkJoinPool own = ForkJoinTask.getPool();
         return own == null ? 0 : Math.min(POOLS.indexOf(own) + 1, TIERS - 1);
     }
 
-    static void execute(int tier, int kind, Runnable task) {
-        GUARDS.get(tier).execute(task, kind);
-    }
-
-    /** Has the tier of the pool whose tasks it runs. */
-    private static final class ReservedThread extends Thread {
-        private final ForkJoinPool pool;
-
-        ReservedThread(ForkJoinPool pool, Runnable task) {
-            super(null, task, "jcache-annotations-follower", 0, false);
-            this.pool = pool;
-        }
+    static void execute(int tier, Runnable task) {
+        WATCHED_POOLS.get(tier).execute(task);
     }
 }

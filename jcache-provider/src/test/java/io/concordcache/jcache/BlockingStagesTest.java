@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,88 +104,5 @@ class BlockingStagesTest extends RolesFixture {
 
         earlier.forEach(AsyncCallsTest::result);
         later.forEach(AsyncCallsTest::result);
-    }
-
-    /** Makes 100 calls a second with blocking stages until the application's future is done, and lets its load return once stages queue. */
-    private void requestUntilLoaded(CompletableFuture<?> own, Gate load, Consumer<CompletionStage<Integer>> request) {
-        try {
-            await().pollInSameThread().pollInterval(Duration.ofMillis(10)).until(() -> {
-                for (int i = begun.get() < 72 ? 10 : 1; i > 0; i--) {
-                    request.accept(here.getAsync("warm"));
-                }
-                if (begun.get() >= 72) {
-                    load.release();
-                }
-                return own.isDone();
-            });
-            assertThat(own).isCompleted();
-        } finally {
-            load.release();
-            own.cancel(false);
-        }
-    }
-
-    /** Returns a stage that blocks, unless its call was so fast that it runs on this thread. */
-    private Runnable blockingStage(Runnable wait) {
-        Thread caller = Thread.currentThread();
-        return () -> {
-            if (!Thread.currentThread().equals(caller)) {
-                begun.incrementAndGet();
-                wait.run();
-            }
-        };
-    }
-
-    private Gate openWithSlowLoad(StoreRole role) {
-        open(role, readThrough());
-        here.put("warm", 0);
-        Gate gate = new Gate();
-        database.afterRead.set(gate);
-        return gate;
-    }
-
-    @ParameterizedTest
-    @BasicRoles
-    void stagesDoNotStarveTheLoadThatTheyWaitFor(StoreRole role) {
-        Gate load = openWithSlowLoad(role);
-        here.getAsync("k").thenRun(() -> release.complete(true));
-        Runnable stage = blockingStage(release::join);
-
-        requestUntilLoaded(release, load, call -> call.thenRun(stage));
-    }
-
-    @Test
-    void stagesOnALockDoNotStarveAChainThatPassesOtherThreads() {
-        Gate load = openWithSlowLoad(StoreRole.SINGLE_NODE);
-        here.getAsync("k")
-                .thenComposeAsync(value -> here.putAsync("copy", value))
-                .thenComposeAsync(done -> here.getAsync("copy"))
-                .thenRun(() -> release.complete(true));
-        Object lock = new Object();
-        Runnable stage = blockingStage(() -> {
-            synchronized (lock) {
-                release.join();
-            }
-        });
-
-        requestUntilLoaded(release, load, call -> call.thenRun(stage));
-    }
-
-    /** Hides the dependent stages, as the adapters of reactive libraries do. */
-    private static <T> CompletableFuture<T> adapt(CompletionStage<T> call) {
-        CompletableFuture<T> adapted = new CompletableFuture<>();
-        call.thenAccept(adapted::complete);
-        return adapted;
-    }
-
-    @Test
-    void stagesOnALatchDoNotStarveAChainBehindAnAdapter() {
-        Gate load = openWithSlowLoad(StoreRole.SINGLE_NODE);
-        CompletableFuture<Integer> own = adapt(here.getAsync("k")).thenCompose(value -> adapt(here.getAsync("warm")));
-        Gate latch = new Gate();
-        own.whenComplete((value, failure) -> latch.release());
-        Runnable stage = blockingStage(latch);
-
-        requestUntilLoaded(own, load, call -> adapt(call).thenRun(stage));
     }
 }

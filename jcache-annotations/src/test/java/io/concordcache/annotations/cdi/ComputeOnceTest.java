@@ -19,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -430,31 +429,6 @@ class ComputeOnceTest {
             Slow.pending.forEach(stage -> stage.complete("v"));
         }
         assertThat(CompletableFuture.allOf(stages)).succeedsWithin(SOON);
-    }
-
-    @Test
-    void blockedWaitersDoNotStarveTheWaitersOfAnotherKey() {
-        Slow slow = start();
-        slow.stage("k");
-        slow.stage("awaited");
-        Semaphore loaded = new Semaphore(0);
-        CompletableFuture<?> first = slow.stage("awaited").toCompletableFuture();
-        CompletableFuture<?> second = slow.stage("awaited").toCompletableFuture();
-        // Whichever runs first, on a reserved thread, waits for the other.
-        CompletableFuture.allOf(first.thenRun(second::join), second.thenRun(first::join))
-                .thenRun(() -> loaded.release(100));
-        CompletableFuture<?>[] stages = Stream.generate(() ->
-                        slow.stage("k").thenRun(loaded::acquireUninterruptibly).toCompletableFuture())
-                .limit(100)
-                .toArray(CompletableFuture<?>[]::new);
-        try {
-            Slow.pending.get(0).complete("v");
-            Awaitility.await().until(() -> loaded.getQueueLength() >= 64);
-            Slow.pending.get(1).complete("v");
-            assertThat(CompletableFuture.allOf(stages)).succeedsWithin(SOON);
-        } finally {
-            loaded.release(100);
-        }
     }
 
     @Test

@@ -17,10 +17,10 @@ public final class AsyncThreads {
     final Executor store;
 
     /** The reserved executors of {@link Waiters}, by tier. */
-    final List<LimitedExecutor> awaitedStages;
+    final List<Executor> awaitedStages;
 
     private final Executor threads;
-    private final List<LimitedExecutor> stagesByDepth;
+    private final List<Executor> stagesByDepth;
     private final Duration operationTimeout;
 
     /** @param pool has a thread for each task, until the manager is closed */
@@ -33,8 +33,8 @@ public final class AsyncThreads {
         stagesByDepth = forStages(pool);
     }
 
-    private static List<LimitedExecutor> forStages(Executor pool) {
-        return Stream.generate(() ->
+    private static List<Executor> forStages(Executor pool) {
+        return Stream.<Executor>generate(() ->
                         new LimitedExecutor("dependent stages of asynchronous cache calls", pool, 8, STAGE_STALL_TIME))
                 .limit(Nesting.MAX_DEPTH + 1L)
                 .toList();
@@ -46,7 +46,7 @@ public final class AsyncThreads {
     }
 
     /** Returns an executor for dependent stages other than those of the outer calls, whose threads may all be waiting for such calls. */
-    LimitedExecutor stages(Nesting nesting) {
+    Executor stages(Nesting nesting) {
         return stagesByDepth.get(nesting.currentDepth());
     }
 }

@@ -113,7 +113,6 @@ public final class CallScheduler {
         private final Tracing.@Nullable Step span;
         private final Nesting nesting;
         private final Waiters waiters;
-        private final CallKind kind;
 
         /** The caches whose loaders or writers have led to this call, and so may hold their threads until it completes. */
         private final List<CallScheduler> callers;
@@ -134,7 +133,6 @@ public final class CallScheduler {
             this.tracing = tracing;
             span = tracing == null ? null : tracing.call(operation, cacheName);
             nesting = new Nesting(outer == null ? null : outer.nesting);
-            kind = new CallKind(cacheName, operation, outer == null ? null : outer.kind);
             waiters = new Waiters(threads.awaitedStages, outer == null ? null : outer.waiters);
             if (isInListener.getAsBoolean()) {
                 waiters.addCurrentThread();
@@ -152,7 +150,7 @@ public final class CallScheduler {
 
         /** Returns a future for the result. A wait for it, or for a stage that depends on it, lets this call pass queued ones. */
         public <T extends @Nullable Object> CompletableFuture<T> newResult() {
-            return new CallFuture<>(waiters, kind);
+            return new CallFuture<>(waiters);
         }
 
         private CallScheduler scheduler() {
@@ -194,7 +192,6 @@ public final class CallScheduler {
                     nesting.finish();
                 }
             });
-            kind.addDuration(System.nanoTime() - startNanos);
             executeAsStage(task);
             waiters.setCompletion(task);
         }
@@ -276,7 +273,7 @@ public final class CallScheduler {
 
         /** Runs a step that may call a loader or writer, or wait for the lock that another caller holds for one. */
         public <T extends @Nullable Object> CompletableFuture<T> withCallbacks(Supplier<T> step) {
-            return CompletableFuture.supplyAsync(kind.addCode(step), unlessReentrant(callbacks));
+            return CompletableFuture.supplyAsync(step, unlessReentrant(callbacks));
         }
 
         /** Like {@link #withCallbacks}, for a step that loads this key or waits for its load. */
@@ -284,7 +281,7 @@ public final class CallScheduler {
             if (loading.add(key)) {
                 return withCallbacks(step).whenComplete((value, failure) -> loading.remove(key));
             }
-            return CompletableFuture.supplyAsync(kind.addCode(step), unlessReentrant(loadWaiters));
+            return CompletableFuture.supplyAsync(step, unlessReentrant(loadWaiters));
         }
 
         /** Ends the turn, because a listener may wait for a later call, and then runs the wait for listeners, if any. */
@@ -316,7 +313,7 @@ public final class CallScheduler {
         }
 
         private void executeAsStage(Runnable task) {
-            threads.stages(nesting).execute(task, kind);
+            threads.stages(nesting).execute(task);
         }
 
         private Executor on(Executor executor) {

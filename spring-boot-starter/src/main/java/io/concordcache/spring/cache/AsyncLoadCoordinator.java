@@ -26,7 +26,6 @@ final class AsyncLoadCoordinator {
     private static final long MAX_WAIT_SECONDS = 60;
 
     private final SpringCache cache;
-    private final Executor pool;
 
     /** A flight's result is a completed future with the loader's failure or {@link SharedResult}, or null if it has no outcome for others. */
     private final InFlightLoads<GuardedLoad> flights = new InFlightLoads<>();
@@ -51,25 +50,8 @@ final class AsyncLoadCoordinator {
         }
     }
 
-    /** Ends a load. The pool tells tasks apart by their classes, so blocked stages of hits cannot starve it. */
-    private record StoreStep(Runnable step) implements Runnable {
-        @Override
-        public void run() {
-            step.run();
-        }
-    }
-
-    /** Like {@link StoreStep}, for a call that has joined the load. */
-    private record JoinStep(Runnable step) implements Runnable {
-        @Override
-        public void run() {
-            step.run();
-        }
-    }
-
-    AsyncLoadCoordinator(SpringCache cache, Executor pool) {
+    AsyncLoadCoordinator(SpringCache cache) {
         this.cache = cache;
-        this.pool = pool;
     }
 
     /** Runs a step on an executor; the future fails with what the step's future fails with, without a wrapper. */
@@ -127,7 +109,7 @@ final class AsyncLoadCoordinator {
                                             value instanceof SharedResult shared ? shared.copyOrOriginal() : null)
                                     : CompletableFuture.<@Nullable Object>completedFuture(copy.get());
                         },
-                        step -> pool.execute(new JoinStep(step)));
+                        cache.pool());
     }
 
     private CompletableFuture<@Nullable Object> runLoader(Call call, Flight<GuardedLoad> mine) {
@@ -152,8 +134,7 @@ final class AsyncLoadCoordinator {
                         mine.complete(Causes.of(failure) instanceof CancellationException ? null : loading, null);
                     }
                 })
-                .<@Nullable Object>thenApplyAsync(
-                        value -> store(call, mine, value), step -> call.executor.execute(new StoreStep(step)));
+                .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
     }
 
     private @Nullable Object store(Call call, Flight<GuardedLoad> mine, @Nullable Object value) {

@@ -4,8 +4,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
-import io.concordcache.transactions.OffloadExecutor;
-import io.concordcache.transactions.StarvationGuard;
+import io.concordcache.transactions.TieredPools;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +37,7 @@ public final class CachingPostProcessor
                 PriorityOrdered,
                 SmartInitializingSingleton,
                 ApplicationListener<ApplicationContextEvent> {
-    /** Threads that wait for the store on behalf of event loops; further calls queue. */
+    /** The threads of each tier that wait for the store on behalf of event loops; further calls queue. */
     private static final int MAX_THREADS = 64;
 
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
@@ -51,9 +50,7 @@ public final class CachingPostProcessor
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
-    private final OffloadExecutor pool;
-
-    private final StarvationGuard guardedPool;
+    private final TieredPools pools;
 
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
@@ -68,8 +65,7 @@ public final class CachingPostProcessor
             thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
             return thread;
         };
-        this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, threads);
-        this.guardedPool = new StarvationGuard("asynchronous calls of Spring caches", pool, MAX_THREADS, threads);
+        this.pools = new TieredPools("asynchronous calls of Spring caches", MAX_THREADS, KEEP_ALIVE, threads);
     }
 
     /** Before other post-processors, whose creation may need the interceptors. */
@@ -92,7 +88,7 @@ public final class CachingPostProcessor
             if (event instanceof ContextRefreshedEvent) {
                 guards.inspectAll(context.getBeanFactory());
             } else if (event instanceof ContextClosedEvent && beans.equals(context.getBeanFactory())) {
-                pool.stopIdling(); // idle threads must not outlive an undeployed application
+                pools.stopIdling(); // idle threads must not outlive an undeployed application
             }
         }
     }
@@ -119,11 +115,7 @@ public final class CachingPostProcessor
         if (bean instanceof JCacheCacheManager original
                 && original.getCacheManager() instanceof ConcordCacheManager concord) {
             SpringCacheManager manager = new SpringCacheManager(
-                    original,
-                    concord,
-                    beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
-                    transactions,
-                    guardedPool);
+                    original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pools);
             managers.put(name, manager);
             transactions.expectLoads();
             resultTypes.addManager(name, concord);

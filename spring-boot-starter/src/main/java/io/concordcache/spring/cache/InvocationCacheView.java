@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -42,6 +43,9 @@ final class InvocationCacheView implements Cache {
     private final Kind kind;
     private final ErrorPolicy errors;
 
+    /** Chosen on the calling thread, which may wait for the writes that an event loop submits later. */
+    private final Executor pool;
+
     /** Null with an interceptor that Concord could not replace. */
     private final @Nullable InvocationScope scope;
 
@@ -58,13 +62,14 @@ final class InvocationCacheView implements Cache {
         this.cache = cache;
         this.kind = kind;
         this.errors = errors;
+        this.pool = cache.pool();
         this.scope = scope;
         this.invocation = scope == null ? null : scope.writes();
         if (scope != null && kind != Kind.LOAD) {
             scope.expectChanges();
         }
         if (invocation != null && kind == Kind.EVICTION) {
-            invocation.expectEviction(cache.pool());
+            invocation.expectEviction(pool);
         }
         if (invocation != null) {
             invocation.usesConcord();
@@ -259,7 +264,7 @@ final class InvocationCacheView implements Cache {
         recordLookup(AsyncType.Lookup.DEFERRED);
         CompletableFuture<Void> idle = invocation == null ? CompletableFuture.completedFuture(null) : invocation.idle();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
-                Runnable::run, () -> idle.<@Nullable Object>thenApplyAsync(written -> lookup.get(), cache.pool()));
+                Runnable::run, () -> idle.<@Nullable Object>thenApplyAsync(written -> lookup.get(), pool));
     }
 
     private void recordLookup(AsyncType.Lookup lookup) {
@@ -284,7 +289,7 @@ final class InvocationCacheView implements Cache {
                 cache.transaction(),
                 errors.readTimeout(),
                 this::isRolledBack,
-                EventLoops.offloadingTo(cache.pool()),
+                EventLoops.offloadingTo(pool),
                 (value, failure) -> storeFailed(key, value, failure)));
         var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
         return AsyncLoadCoordinator.compose(
@@ -374,14 +379,14 @@ final class InvocationCacheView implements Cache {
         if (invocation == null) {
             write.run();
         } else {
-            invocation.write(handled(write, handler), cache.pool());
+            invocation.write(handled(write, handler), pool);
         }
     }
 
     /** If the write blocks, Spring sees the failure and calls the handler itself. */
     private void writeEarly(Runnable write, Consumer<RuntimeException> handler) {
         if (invocation != null && invocation.mustQueue()) {
-            invocation.queueEarly(handled(write, handler), cache.pool());
+            invocation.queueEarly(handled(write, handler), pool);
         } else {
             write.run();
         }

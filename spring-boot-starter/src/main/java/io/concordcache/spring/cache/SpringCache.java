@@ -12,6 +12,7 @@ import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
 import io.concordcache.transactions.GuardedLoad;
 import io.concordcache.transactions.ReadMark;
+import io.concordcache.transactions.TieredPools;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -51,28 +52,28 @@ final class SpringCache extends JCacheCache {
 
     private volatile boolean needsRefreshes;
 
-    private final Executor pool;
+    private final TieredPools pools;
     private final AsyncLoadCoordinator asyncLoads;
     private final LongAdder fallbacks = new LongAdder();
 
     /** The annotated methods whose value types were declared, each with the class of its last target. */
     private final Map<Method, Class<?>> declaredFor = new ConcurrentHashMap<>();
 
-    /** @param pool for steps that block, on behalf of callers that must not */
+    /** @param pools for steps that block, on behalf of callers that must not */
     SpringCache(
             ReopeningCache cache,
             boolean allowNullValues,
             BooleanSupplier isTransactionAware,
             TransactionTracker transactions,
-            Executor pool) {
+            TieredPools pools) {
         super(cache, allowNullValues);
         this.cache = cache;
         this.manager = cache.getCacheManager().unwrap(ConcordCacheManager.class);
         this.transactions = transactions;
         this.isTransactionAware = isTransactionAware;
         this.target = new Target(cache.getName());
-        this.pool = pool;
-        this.asyncLoads = new AsyncLoadCoordinator(this, pool);
+        this.pools = pools;
+        this.asyncLoads = new AsyncLoadCoordinator(this);
     }
 
     /** Counts the calls that bypassed this cache: during an outage, or because the store was too full to create it. */
@@ -89,8 +90,9 @@ final class SpringCache extends JCacheCache {
         }
     }
 
+    /** Returns the pool for a call that the current thread makes. */
     Executor pool() {
-        return pool;
+        return pools.forCurrentThread();
     }
 
     @Nullable
@@ -222,7 +224,7 @@ final class SpringCache extends JCacheCache {
         Object key = copyKey(given);
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
-                pool,
+                pool(),
                 () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
     }
 
@@ -241,7 +243,7 @@ final class SpringCache extends JCacheCache {
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
-                copyKey(key), valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
+                copyKey(key), valueLoader, transaction(), null, () -> false, pool(), (value, failure) -> {
                     throw failure;
                 }));
     }

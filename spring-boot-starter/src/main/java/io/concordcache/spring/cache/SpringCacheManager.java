@@ -4,6 +4,7 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.spring.compat.Guard;
+import io.concordcache.transactions.TieredPools;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javax.cache.CacheException;
 import javax.cache.configuration.Configuration;
@@ -26,7 +26,7 @@ import org.springframework.cache.jcache.JCacheCacheManager;
 final class SpringCacheManager extends JCacheCacheManager implements Guard {
     private final ConcordCacheManager manager;
     private final TransactionTracker transactions;
-    private final Executor pool;
+    private final TieredPools pools;
 
     /** Null if the application created the JCache manager itself. */
     private final @Nullable CacheSetup setup;
@@ -41,14 +41,14 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
             ConcordCacheManager manager,
             @Nullable CacheSetup setup,
             TransactionTracker transactions,
-            Executor pool) {
+            TieredPools pools) {
         super(manager);
         setAllowNullValues(original.isAllowNullValues());
         setTransactionAware(original.isTransactionAware());
         this.manager = manager;
         this.setup = setup;
         this.transactions = transactions;
-        this.pool = pool;
+        this.pools = pools;
         this.createsAnyCache = setup != null && setup.createsAnyCache(original);
     }
 
@@ -101,7 +101,7 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
 
     private SpringCache cache(String name) {
         ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), () -> completeSetup(name));
-        SpringCache made = new SpringCache(jcache, isAllowNullValues(), this::isTransactionAware, transactions, pool);
+        SpringCache made = new SpringCache(jcache, isAllowNullValues(), this::isTransactionAware, transactions, pools);
         SpringCache known = caches.putIfAbsent(name, made);
         if (known != null) {
             return known;

@@ -5,31 +5,26 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a limited number of tasks at a time on borrowed threads. A task that has stalled no longer counts against the limit, because it may be
  * waiting for a queued one. At most {@value #MAX_STALLED} threads are added for that. Beyond them, one is added only after a second in which no
- * task has begun or ended, which may be a deadlock, up to {@value #MAX_THREADS} in all. While those are blocked, each kind of task that none of
- * them runs gets one of {@value #MAX_RESERVED} reserved threads. A lasting standstill is logged. Callers bound the queue. Thread-safe.
+ * task has begun or ended, which may be a deadlock, up to {@value #MAX_THREADS} in all.
+ * A lasting standstill is logged. Callers bound the queue. Thread-safe.
  */
 public final class LimitedExecutor implements Executor {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long REPORT_SECONDS = 4;
-    private static final int MAX_RESERVED = 64;
     private static final int MAX_STALLED = 64;
     private static final int MAX_THREADS = 256;
 
@@ -42,24 +37,12 @@ public final class LimitedExecutor implements Executor {
     private final Deque<Runnable> queue = new ArrayDeque<>();
     private final Set<Worker> counted = new HashSet<>();
     private final Set<Worker> workers = new LinkedHashSet<>();
-    private final Set<Worker> reserved = new HashSet<>();
     private long progressNanos;
     private boolean isWatched;
     private long nextReportNanos = System.nanoTime();
 
     /** When the queue formed, or a task from its head ended. Tasks that pass the queue must not hide a standstill. */
     private long advanceNanos;
-
-    private record ClassifiedTask(Runnable task, IntSupplier kind, long queuedNanos) implements Runnable {
-        @Override
-        public void run() {
-            task.run();
-        }
-
-        boolean isStarved(long now) {
-            return now - queuedNanos >= STARVED_NANOS;
-        }
-    }
 
     private record Standstill(Thread blocked, int threads, int queued) {}
 
@@ -93,15 +76,6 @@ public final class LimitedExecutor implements Executor {
             advanceNanos = System.nanoTime();
         }
         queue.add(task);
-    }
-
-    /**
-     * Queues a task that blocked tasks of other kinds may be waiting for. Either all tasks of an executor have a kind, or none.
-     *
-     * @param kind is equal for tasks that are likely to block alike; may change, and must not block
-     */
-    public void execute(Runnable task, IntSupplier kind) {
-        execute(new ClassifiedTask(task, kind, System.nanoTime()));
     }
 
     private int room() {
@@ -180,64 +154,24 @@ public final class LimitedExecutor implements Executor {
         if (workers.size() < MAX_THREADS && isAtStandstill(now)) {
             start(new Worker(queue::pollLast)); // the oldest tasks are likely to wait as their predecessors do
         }
-        if (room() <= 0 && now - advanceNanos >= STARVED_NANOS) {
-            startStarvedKinds(now);
-        }
         isWatched = !queue.isEmpty();
         return isWatched;
-    }
-
-    private void startStarvedKinds(long now) {
-        Set<Integer> running = new HashSet<>();
-        Stream.concat(workers.stream(), reserved.stream()).forEach(worker -> {
-            if (worker.kind != null) {
-                running.add(worker.kind.getAsInt());
-            }
-        });
-        for (Runnable queued : queue) {
-            if (!(queued instanceof ClassifiedTask task) || !task.isStarved(now) || reserved.size() >= MAX_RESERVED) {
-                return;
-            }
-            int kind = task.kind.getAsInt();
-            if (running.add(kind)) {
-                Worker worker = new Worker(() -> pollStarved(kind));
-                worker.kind = task.kind;
-                borrowThread(worker);
-                reserved.add(worker);
-            }
-        }
-    }
-
-    private @Nullable Runnable pollStarved(int kind) {
-        long now = System.nanoTime();
-        for (Iterator<Runnable> tasks = queue.iterator(); tasks.hasNext(); ) {
-            if (tasks.next() instanceof ClassifiedTask task && task.isStarved(now) && task.kind.getAsInt() == kind) {
-                tasks.remove();
-                return task;
-            }
-        }
-        return null;
     }
 
     @SuppressWarnings("ReferenceEquality") // a task's place in the queue
     private synchronized @Nullable Runnable next(Worker worker) {
         long now = System.nanoTime();
-        boolean isReserved = reserved.contains(worker);
-        if (!isReserved) {
-            progressNanos = now;
-        }
+        progressNanos = now;
         if (worker.tookHead) {
             advanceNanos = now;
         }
         Runnable head = queue.peekFirst();
-        Runnable task = isReserved || counted.contains(worker) ? worker.source.get() : null;
+        Runnable task = counted.contains(worker) ? worker.source.get() : null;
         if (task == null) {
             counted.remove(worker);
             workers.remove(worker);
-            reserved.remove(worker);
         }
         worker.tookHead = task == head;
-        worker.kind = task instanceof ClassifiedTask classified ? classified.kind : null;
         worker.thread = Thread.currentThread();
         worker.taskStartNanos = now;
         return task;
@@ -246,7 +180,6 @@ public final class LimitedExecutor implements Executor {
     private final class Worker implements Runnable {
         private final Supplier<@Nullable Runnable> source;
         private @Nullable Thread thread;
-        private @Nullable IntSupplier kind;
         private boolean tookHead;
         private long taskStartNanos;
 

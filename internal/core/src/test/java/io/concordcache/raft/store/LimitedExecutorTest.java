@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +47,6 @@ class LimitedExecutorTest {
     void aStandstillIsReportedButALongQueueIsNot() {
         LimitedExecutor busy = ofOneThread("busy tasks");
         LimitedExecutor idle = ofOneThread("forgotten tasks");
-        LimitedExecutor passed = ofOneThread("passed tasks");
         Semaphore steps = new Semaphore(0);
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         try (LogLines log = new LogLines(LimitedExecutor.class.getName())) {
@@ -57,41 +55,20 @@ class LimitedExecutorTest {
             }
             for (int i = 0; i < 3; i++) {
                 idle.execute(release::join);
-                passed.execute(release::join, () -> 1);
             }
             await().during(Duration.ofMillis(200)).untilAsserted(() -> {
                 steps.release();
-                passed.execute(() -> {}, () -> 2);
                 assertThat(log.all())
-                        .hasSize(2)
-                        .anyMatch(line ->
-                                line.contains("forgotten tasks are blocked: none has finished for 4 s, and 2 tasks"))
-                        .anyMatch(line -> line.contains("passed tasks"))
-                        .allMatch(line -> line.contains("an executor of its own") && line.contains("loader"));
+                        .singleElement()
+                        .asString()
+                        .contains(
+                                "forgotten tasks are blocked: none has finished for 4 s, and 2 tasks",
+                                "an executor of its own",
+                                "loader");
             });
         } finally {
             release.complete(true);
             steps.release(1000);
         }
-    }
-
-    @Test
-    void reservedThreadsAreBounded() {
-        LimitedExecutor executor = ofOneThread("tasks");
-        AtomicInteger begun = new AtomicInteger();
-        CompletableFuture<Boolean> release = new CompletableFuture<>();
-        try {
-            IntStream.range(0, 100)
-                    .forEach(kind -> executor.execute(
-                            () -> {
-                                begun.incrementAndGet();
-                                release.join();
-                            },
-                            () -> kind));
-            await().during(Duration.ofMillis(200)).until(() -> begun.get() == 1 + 64);
-        } finally {
-            release.complete(true);
-        }
-        await().until(() -> begun.get() == 100);
     }
 }

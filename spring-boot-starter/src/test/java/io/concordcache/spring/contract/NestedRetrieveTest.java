@@ -1,0 +1,33 @@
+package io.concordcache.spring.contract;
+
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+
+/** More loaders of {@code retrieve} wait for a nested call than there are threads for them. */
+@Tag("slow")
+class NestedRetrieveTest {
+    @Test
+    void loadersMayWaitForTheirOwnCalls() {
+        try (Application application = new Application(List.of())) {
+            Cache cache = application.cache("values");
+            CompletableFuture<Boolean> allQueued = new CompletableFuture<>();
+            List<CompletableFuture<String>> calls = IntStream.range(0, 200)
+                    .mapToObj(i -> cache.retrieve("outer " + i, () -> {
+                        result(allQueued);
+                        return CompletableFuture.completedFuture(
+                                result(cache.retrieve("inner " + i % 10, Source.of("loaded"))));
+                    }))
+                    .toList();
+            allQueued.complete(true);
+
+            assertThat(calls).extracting(Waits::result).containsOnly("loaded");
+        }
+    }
+}
