@@ -88,12 +88,12 @@ class LeaseHistoryTest {
     void plainReadsOfAReplicaAreCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
-            boolean mayRead(Member member, int key, long at) {
+            boolean mayRead(SimulatedMember member, int key, long at) {
                 return true;
             }
 
             @Override
-            boolean isSettled(Member member, int key) {
+            boolean isSettled(SimulatedMember member, int key) {
                 return true;
             }
         });

@@ -5,7 +5,6 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.history.Op;
 import io.concordcache.raft.history.Recorder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 class LeaseSimulation {
     static final long LEASE_MILLIS = 100;
 
-    private static final long MICRO = 1_000;
     static final long MILLI = 1_000_000;
     static final int KEYS = 2;
     /** A pseudo key that stands for all keys. */
@@ -40,7 +37,6 @@ class LeaseSimulation {
 
     static final long CACHE = 1;
     static final Bytes[] KEY = {Bytes.wrap(new byte[] {1}), Bytes.wrap(new byte[] {2})};
-    private static final List<Command> NOTHING = List.of();
 
     /** A write: its key, its TTL on the replicated clock, and its commands. */
     record Written(int key, long lifeMillis, List<Command> commands) {}
@@ -68,11 +64,11 @@ class LeaseSimulation {
     @Nullable
     Recorder recorder;
 
-    private final Random random;
+    final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    final List<Member> members = new ArrayList<>();
+    final List<SimulatedMember> members = new ArrayList<>();
     /** Per register, the highest index observed by a completed write or read. */
-    private final int[] shown = new int[KEYS];
+    final int[] shown = new int[KEYS];
     /** Entries as first committed, to check that reads return nothing else. */
     final List<Entry> committed = new ArrayList<>();
 
@@ -97,7 +93,7 @@ class LeaseSimulation {
             count = 1;
         }
         for (int i = 0; i < count; i++) {
-            members.add(new Member(i));
+            members.add(new SimulatedMember(this, i));
         }
     }
 
@@ -124,16 +120,16 @@ class LeaseSimulation {
     }
 
     /** A member has just been elected. */
-    void elected(Member member) {}
+    void elected(SimulatedMember member) {}
 
     /** A new leader has applied its first entry. */
-    void ready(Member member) {}
+    void ready(SimulatedMember member) {}
 
-    boolean mayRead(Member member, int key, long at) {
+    boolean mayRead(SimulatedMember member, int key, long at) {
         return member.leases.mayRead(CACHE, KEY[key], at);
     }
 
-    boolean isSettled(Member member, int key) {
+    boolean isSettled(SimulatedMember member, int key) {
         return member.leases.isSettled(CACHE, KEY[key], member.registers[key] == 0);
     }
 
@@ -158,7 +154,7 @@ class LeaseSimulation {
 
     /** For canaries: turns a release into one of all the leases of its member. */
     List<Command> releasingAllRuns(List<Command> commands) {
-        for (Member member : members) {
+        for (SimulatedMember member : members) {
             if (commands.size() == 1
                     && commands.get(0) instanceof Command.RenewLease lease
                     && member.name().equals(lease.releasedHolder())) {
@@ -171,13 +167,13 @@ class LeaseSimulation {
     // Hooks for subclasses
 
     /** Runs the action once nothing relies on the lease of a member that is stopping. */
-    void afterDelegatedLeases(Member member, Runnable release) {
+    void afterDelegatedLeases(SimulatedMember member, Runnable release) {
         release.run();
     }
 
     /** Records a violation if a node would now serve a value from before this acknowledged write. */
     void checkAcknowledged(int key, int index) {
-        for (Member member : members) {
+        for (SimulatedMember member : members) {
             if (member.registers[key] < index && mayRead(member, key, member.clock()) && isSettled(member, key)) {
                 wouldServe(member.name(), member.registers[key], index);
             }
@@ -197,29 +193,29 @@ class LeaseSimulation {
     }
 
     /** An entry is about to be appended to a member's log. */
-    void appending(Member member, int index, Entry entry) {}
+    void appending(SimulatedMember member, int index, Entry entry) {}
 
     /** Returns the match index that a follower reports to the leader of this term. */
-    int answers(Member member, Member leader, int of, int matched) {
+    int answers(SimulatedMember member, SimulatedMember leader, int of, int matched) {
         return matched;
     }
 
     /** Returns the leader's own limit on the stable index. */
-    int stableHere(Member member) {
+    int stableHere(SimulatedMember member) {
         return member.applied;
     }
 
     /** A snapshot has replaced a member's log. */
-    void replaced(Member member, int last) {}
+    void replaced(SimulatedMember member, int last) {}
 
-    void restarted(Member member, boolean wasGraceful) {}
+    void restarted(SimulatedMember member, boolean wasGraceful) {}
 
-    boolean wantsLease(Member member) {
+    boolean wantsLease(SimulatedMember member) {
         return true;
     }
 
     /** Returns a member's wall clock. */
-    long millis(Member member) {
+    long millis(SimulatedMember member) {
         return 0;
     }
 
@@ -228,494 +224,13 @@ class LeaseSimulation {
                 key, Expiry.NEVER, List.of(new Command.Write(CACHE, KEY[key], Condition.ANY, Mutation.REMOVE)));
     }
 
-    void reads(Member member, int key) {
+    void reads(SimulatedMember member, int key) {
         member.read(key);
     }
 
     /** Returns whether a read's result agrees with the log. */
     boolean isCommitted(int key, int found) {
         return found <= committed.size() && committed.get(found - 1).key == key;
-    }
-
-    final class Member {
-        final int id;
-        private final double rate = 1 + (random.nextDouble() * 2 - 1) * ReadLeases.RATE_BOUND;
-        private final long offset = random.nextLong() >> 2;
-        final List<Entry> log = new ArrayList<>();
-        ReadLeases leases;
-        int currentTerm;
-        /** The term in which it believes itself leader, 0 for none. */
-        int leads;
-
-        private int[] match = new int[0];
-        private int[] sentUpTo = new int[0];
-        int commit;
-        int applied;
-        int[] registers = new int[KEYS];
-        /** The registers' expiry times on the replicated clock. */
-        long[] deadlines = never();
-
-        private long millis;
-        private int incarnation;
-        /** A restart may change the setting. */
-        private long leaseMillis = LEASE_MILLIS;
-
-        /** The last lease request of each run, by its incarnation. */
-        final Map<Integer, Command.RenewLease> lastRequests = new TreeMap<>();
-
-        boolean isStopping;
-        private long pausedUntil;
-        long cutUntil;
-        private boolean applying;
-        /** Whether a snapshot was installed but its state is not loaded yet. */
-        private boolean loading;
-
-        private final List<int[]> waiting = new ArrayList<>();
-
-        private int snapshotIndex;
-        private int[] snapshotRegisters = new int[KEYS];
-        private long[] snapshotDeadlines = never();
-        private long snapshotMillis;
-        private Map<String, Long> snapshotHolders = Map.of();
-
-        Member(int id) {
-            this.id = id;
-            leases = new ReadLeases(name(), random.nextInt());
-        }
-
-        String name() {
-            return "m" + id;
-        }
-
-        long clock() {
-            return offset + (long) (rate * now);
-        }
-
-        boolean isCut() {
-            return cutUntil > now;
-        }
-
-        boolean isPaused() {
-            return pausedUntil > now;
-        }
-
-        /** Schedules an action of this process. A pause delays it, and a crash cancels it. */
-        void at(long time, Runnable action) {
-            int of = incarnation;
-            LeaseSimulation.this.at(time, () -> {
-                if (incarnation != of) {
-                    return;
-                }
-                if (isPaused()) {
-                    at(pausedUntil, action);
-                } else {
-                    action.run();
-                }
-            });
-        }
-
-        // Raft
-
-        void lead(int of) {
-            leads = of;
-            currentTerm = of;
-            match = new int[members.size()];
-            sentUpTo = new int[members.size()];
-            Arrays.fill(sentUpTo, -1);
-            add(new Written(-1, Expiry.NEVER, NOTHING));
-            elected(this);
-            beat(of);
-        }
-
-        private void beat(int of) {
-            if (leads == of) {
-                stabilize();
-                Arrays.fill(sentUpTo, -1);
-                sendAll();
-                at(now + 20 * MILLI, () -> beat(of));
-            }
-        }
-
-        private void add(Written written) {
-            Entry entry = new Entry(
-                    leads, written.key, written.lifeMillis, written.commands, LeaseSimulation.this.millis(this));
-            appending(this, log.size() + 1, entry);
-            log.add(entry);
-        }
-
-        void propose(Written written) {
-            if (leads == 0) {
-                return;
-            }
-            add(written);
-            int key = written.key;
-            if (key >= 0) {
-                int number = recorder == null
-                        ? 0
-                        : recorder.begin(
-                                Op.begun(name(), Op.Kind.PUT, "k" + key, now).with("value", log.size() + "." + leads));
-                waiting.add(new int[] {log.size(), key, leads, number});
-            }
-            sendAll();
-        }
-
-        private void sendAll() {
-            for (Member other : members) {
-                if (other != this) {
-                    send(other);
-                }
-            }
-            if (members.size() == 1) {
-                matched(this, leads, log.size());
-            }
-        }
-
-        private void send(Member other) {
-            int previous = Math.min(log.size(), Math.max(match[other.id], sentUpTo[other.id]));
-            List<Entry> entries = List.copyOf(log.subList(previous, log.size()));
-            int previousTerm = previous == 0 ? 0 : log.get(previous - 1).term;
-            int told = tells(commit, leases.stable());
-            int of = leads;
-            sentUpTo[other.id] = log.size();
-            message(this, other, () -> other.append(this, of, previous, previousTerm, entries, told));
-        }
-
-        private void append(
-                Member from, int of, int previous, int previousTerm, List<Entry> entries, int leaderCommit) {
-            if (of < currentTerm) {
-                message(this, from, () -> from.deposed(currentTerm));
-                return;
-            }
-            currentTerm = of;
-            leads = 0;
-            follows(leases, of);
-            if (previous > log.size() || (previous > 0 && log.get(previous - 1).term != previousTerm)) {
-                message(this, from, () -> from.mismatch(this, of));
-                return;
-            }
-            for (int i = 0; i < entries.size(); i++) {
-                int index = previous + i + 1;
-                if (index <= log.size() && log.get(index - 1).term == entries.get(i).term) {
-                    continue;
-                }
-                while (log.size() >= index) {
-                    log.remove(log.size() - 1);
-                }
-                if (looksAtEntries()) {
-                    leases.appending(index, entries.get(i).commands);
-                }
-                LeaseSimulation.this.appending(this, index, entries.get(i));
-                log.add(entries.get(i));
-            }
-            int matched = previous + entries.size();
-            int told = Math.min(leaderCommit, matched);
-            leases.advanceStable(told);
-            acknowledge();
-            commit = Math.max(commit, told);
-            apply();
-            int said = answers(this, from, of, matched);
-            message(this, from, () -> from.matched(this, of, said));
-        }
-
-        private void deposed(int by) {
-            if (by > currentTerm) {
-                currentTerm = by;
-                leads = 0;
-            }
-        }
-
-        private void mismatch(Member other, int of) {
-            if (leads == of) {
-                // Resends the whole log instead of backtracking step by step.
-                match[other.id] = 0;
-                sentUpTo[other.id] = -1;
-            }
-        }
-
-        void matched(Member other, int of, int upTo) {
-            if (leads != of) {
-                return;
-            }
-            match[other.id] = Math.max(match[other.id], upTo);
-            int[] sorted = match.clone();
-            sorted[id] = log.size();
-            Arrays.sort(sorted);
-            int majority = sorted[(members.size() - 1) / 2];
-            if (majority > commit && log.get(majority - 1).term == of) {
-                commit = majority;
-                for (int i = committed.size(); i < commit; i++) {
-                    committed.add(log.get(i));
-                }
-                apply();
-            }
-            stabilize();
-        }
-
-        void stabilize() {
-            if (leads > 0) {
-                long before = leases.stable();
-                long after = leases.stabilize(
-                        stableHere(this), clock(), name -> matching(match[Integer.parseInt(name.substring(1))]));
-                if (after > before) {
-                    acknowledge();
-                    if (random.nextInt(3) > 0) {
-                        Arrays.fill(sentUpTo, -1);
-                        sendAll();
-                    }
-                }
-            }
-        }
-
-        /** Acknowledges the writes that are stable. */
-        private void acknowledge() {
-            waiting.removeIf(write -> {
-                if (write[0] > leases.stable()) {
-                    return false;
-                }
-                if (write[0] <= log.size() && log.get(write[0] - 1).term == write[2]) {
-                    acknowledged++;
-                    if (recorder != null) {
-                        recorder.set(write[3], recorder.get(write[3]).ended(now, Op.Outcome.OK));
-                    }
-                    for (int key = 0; key < KEYS; key++) {
-                        if (write[1] == key || write[1] == ALL) {
-                            shown[key] = Math.max(shown[key], write[0]);
-                            if (recorder == null) { // otherwise the external checker must find the stale reads
-                                checkAcknowledged(key, write[0]);
-                            }
-                        }
-                    }
-                }
-                return true;
-            });
-        }
-
-        private void apply() {
-            if (!applying && !loading && applied < commit) {
-                applying = true;
-                at(now + random.nextInt(1 + (int) (300 * MICRO)), () -> {
-                    applying = false;
-                    for (int i = random.nextInt(4); i >= 0 && !loading && applied < commit; i--) {
-                        applyNext();
-                    }
-                    stabilize();
-                    apply();
-                });
-            }
-        }
-
-        private void applyNext() {
-            int index = applied + 1;
-            Entry entry = log.get(applied);
-            millis = Math.max(millis, entry.millis);
-            leases.applying(index, entry.commands, Arrays.stream(deadlines).anyMatch(deadline -> deadline <= millis));
-            for (int key = 0; key < KEYS; key++) {
-                if (entry.key == key || entry.key == ALL) {
-                    registers[key] = index;
-                    deadlines[key] = entry.deadline(millis);
-                } else if (deadlines[key] <= millis) {
-                    registers[key] = index; // the key is absent from now on
-                    deadlines[key] = Expiry.NEVER;
-                }
-            }
-            leases.applied(index, effective(entry.commands), clock());
-            applied = index;
-            if (leads == entry.term && entry.commands.isEmpty()) {
-                ready(this);
-            }
-        }
-
-        void snapshot() {
-            if (loading) {
-                return;
-            }
-            snapshotIndex = applied;
-            snapshotRegisters = registers.clone();
-            snapshotDeadlines = deadlines.clone();
-            snapshotMillis = millis;
-            snapshotHolders = holdersNow();
-        }
-
-        private Map<String, Long> holdersNow() {
-            return leases.holders(clock());
-        }
-
-        private void load() {
-            leases.restored(snapshotIndex, leasesOf(snapshotHolders), clock());
-            registers = snapshotRegisters.clone();
-            deadlines = snapshotDeadlines.clone();
-            millis = snapshotMillis;
-            applied = snapshotIndex;
-            commit = Math.max(commit, snapshotIndex);
-        }
-
-        /** Releases the lease and restarts. The last messages may arrive when the next run has a lease. */
-        void stopGracefully() {
-            if (isStopping) {
-                return;
-            }
-            isStopping = true;
-            Command.RenewLease release = leases.release(clock());
-            afterDelegatedLeases(this, () -> {
-                if (release != null) {
-                    releases++;
-                    proposeLease(release, random.nextBoolean() ? 0 : random.nextInt((int) (200 * MILLI)));
-                }
-                at(now + random.nextInt((int) (20 * MILLI)), () -> restart(true));
-            });
-        }
-
-        void restart(boolean wasGraceful) {
-            incarnation++;
-            isStopping = false;
-            leaseMillis = random.nextInt(4) == 0 ? LEASE_MILLIS / 5 : LEASE_MILLIS;
-            leads = 0;
-            applying = false;
-            loading = false;
-            commit = 0;
-            waiting.clear();
-            leases = new ReadLeases(name(), random.nextInt());
-            load();
-            restarted(this, wasGraceful);
-            renew();
-        }
-
-        void install(Member leader) {
-            if (leader.leads == 0 || leader.leads < currentTerm || leader.applied <= commit) {
-                return;
-            }
-            currentTerm = leader.leads;
-            leads = 0;
-            int last = leader.applied;
-            boolean same = log.size() >= last && log.get(last - 1).term == leader.log.get(last - 1).term;
-            List<Entry> rest = same ? List.copyOf(log.subList(last, log.size())) : List.of();
-            log.clear();
-            log.addAll(leader.log.subList(0, last));
-            log.addAll(rest);
-            snapshotIndex = leader.applied;
-            snapshotRegisters = leader.registers.clone();
-            snapshotDeadlines = leader.deadlines.clone();
-            snapshotMillis = leader.millis;
-            snapshotHolders = leader.holdersNow();
-            commit = snapshotIndex;
-            taken(leases);
-            replaced(this, last);
-            if (!loading) {
-                loading = true;
-                at(now + pause(), () -> {
-                    loading = false;
-                    load();
-                    apply();
-                });
-            }
-        }
-
-        // Leases
-
-        void forgetHolders() {
-            members.forEach(member -> leases.applied(applied, member.releasesOfAllRuns(), clock()));
-        }
-
-        List<Command> releasesOfAllRuns() {
-            return lastRequests.values().stream()
-                    .<Command>map(last -> Command.RenewLease.release(name(), last.nonce()))
-                    .toList();
-        }
-
-        void renew() {
-            if (!isStopping && wantsLease(this)) {
-                Command.RenewLease request = leases.request(leaseMillis, clock());
-                lastRequests.put(incarnation, request);
-                proposeLease(request, random.nextInt(20) == 0 ? random.nextInt((int) (200 * MILLI)) : 0);
-            }
-            at(now + leaseMillis * MILLI / 3, this::renew);
-        }
-
-        /** Sends a command to the leaders. It arrives after this further delay, even if this member has restarted by then. */
-        private void proposeLease(Command.RenewLease command, long delay) {
-            Written written = new Written(-1, Expiry.NEVER, List.of(command));
-            for (Member other : members) {
-                if (other == this) {
-                    propose(written);
-                } else if (other.leads > 0) {
-                    message(this, other, () -> other.at(now + delay, () -> other.propose(written)));
-                }
-            }
-        }
-
-        // Reads
-
-        void read(int key) {
-            PendingRead asked = asked(key);
-            if (random.nextInt(10) == 0) {
-                readByQuorum(() -> finish(asked, false));
-                return;
-            }
-            if (asksAfterwards()) {
-                at(now + pause(), () -> {
-                    int found = registers[key];
-                    at(now + pause(), () -> {
-                        if (mayRead(this, key, clock()) && isSettled(this, key)) {
-                            leaseReads++;
-                            returned(asked, found);
-                        }
-                    });
-                });
-            } else if (mayRead(this, key, clock())) {
-                at(now + pause(), () -> finish(asked, true));
-            }
-        }
-
-        /** Queries a quorum, which responds immediately, and waits until it has applied their last index. */
-        void readByQuorum(Runnable then) {
-            if (isCut()) {
-                return;
-            }
-            int answers = 0;
-            int highest = 0;
-            for (Member other : members) {
-                if (!other.isCut() && !other.isPaused() && (other == this || random.nextInt(4) > 0)) {
-                    answers++;
-                    highest = Math.max(highest, other.log.size());
-                }
-            }
-            if (answers > members.size() / 2) {
-                awaitApplied(highest, 20, then);
-            }
-        }
-
-        private void awaitApplied(int index, int tries, Runnable then) {
-            if (applied >= index) {
-                then.run();
-            } else if (tries > 0) {
-                at(now + 2 * MILLI, () -> awaitApplied(index, tries - 1, then));
-            }
-        }
-
-        private void finish(PendingRead asked, boolean byLease) {
-            int key = asked.key;
-            int found = registers[key];
-            boolean absent = found == 0;
-            at(now + pause(), () -> {
-                if (isSettled(this, key)) {
-                    if (byLease) {
-                        leaseReads++;
-                    } else {
-                        barrierReads++;
-                    }
-                    returned(asked, absent ? 0 : found);
-                }
-            });
-        }
-
-        private void returned(PendingRead asked, int found) {
-            if (recorder != null) {
-                recorder.add(Op.begun(name(), Op.Kind.GET, "k" + asked.key, asked.began)
-                        .ended(now, Op.Outcome.OK)
-                        .with("found", found == 0 ? "" : found + "." + log.get(found - 1).term));
-            }
-            LeaseSimulation.this.returned(name(), asked, found);
-        }
     }
 
     static long[] never() {
@@ -748,7 +263,7 @@ class LeaseSimulation {
     /**
      * Sends a message unless the processes are partitioned. It may be delayed, and is lost if the receiver has crashed.
      */
-    void message(Member from, Member to, Runnable action) {
+    void message(SimulatedMember from, SimulatedMember to, Runnable action) {
         if (from.isCut() || to.isCut() || random.nextInt(50) == 0) {
             return;
         }
@@ -769,13 +284,13 @@ class LeaseSimulation {
         };
     }
 
-    Member any() {
+    SimulatedMember any() {
         return members.get(random.nextInt(members.size()));
     }
 
-    Member leader() {
-        Member newest = members.get(0);
-        for (Member member : members) {
+    SimulatedMember leader() {
+        SimulatedMember newest = members.get(0);
+        for (SimulatedMember member : members) {
             if (member.leads > newest.leads) {
                 newest = member;
             }
@@ -785,12 +300,12 @@ class LeaseSimulation {
 
     /** A member wins if a quorum can reach it and its log is at least as up to date as theirs. */
     void elect() {
-        Member candidate = any();
+        SimulatedMember candidate = any();
         if (candidate.isCut() || candidate.isPaused()) {
             return;
         }
-        List<Member> voters = new ArrayList<>();
-        for (Member member : members) {
+        List<SimulatedMember> voters = new ArrayList<>();
+        for (SimulatedMember member : members) {
             if (!member.isCut() && !member.isPaused() && isUpToDate(candidate, member)) {
                 voters.add(member);
             }
@@ -800,21 +315,21 @@ class LeaseSimulation {
         }
         term++;
         elections++;
-        for (Member voter : voters) {
+        for (SimulatedMember voter : voters) {
             voter.currentTerm = term;
             voter.leads = 0;
         }
         candidate.lead(term);
     }
 
-    private static boolean isUpToDate(Member candidate, Member voter) {
+    private static boolean isUpToDate(SimulatedMember candidate, SimulatedMember voter) {
         int mine = candidate.log.isEmpty() ? 0 : candidate.log.get(candidate.log.size() - 1).term;
         int its = voter.log.isEmpty() ? 0 : voter.log.get(voter.log.size() - 1).term;
         return mine > its || (mine == its && candidate.log.size() >= voter.log.size());
     }
 
     private void write() {
-        for (Member member : members) {
+        for (SimulatedMember member : members) {
             if (member.leads > 0) {
                 Written written = writes(random.nextInt(KEYS));
                 member.at(now, () -> member.propose(written));
@@ -824,7 +339,7 @@ class LeaseSimulation {
     }
 
     private void read() {
-        Member member = any();
+        SimulatedMember member = any();
         int key = random.nextInt(KEYS);
         if (!member.isPaused()) {
             reads(member, key);
@@ -833,7 +348,7 @@ class LeaseSimulation {
     }
 
     private void fault() {
-        Member member = random.nextBoolean() ? any() : leader();
+        SimulatedMember member = random.nextBoolean() ? any() : leader();
         switch (random.nextInt(11)) {
             case 0, 1, 2 -> member.pausedUntil = now + random.nextInt((int) (250 * MILLI));
             case 3, 4, 5 -> member.cutUntil = now + random.nextInt((int) (300 * MILLI));
@@ -852,7 +367,7 @@ class LeaseSimulation {
     String run() {
         term = 1;
         members.get(0).lead(1);
-        members.forEach(Member::renew);
+        members.forEach(SimulatedMember::renew);
         at(5 * MILLI, this::write);
         at(5 * MILLI, this::read);
         at(100 * MILLI, this::fault);

@@ -69,7 +69,7 @@ class LeaseSimulationTest {
     void aNewLeaderThatKnowsNoHoldersIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
-            void elected(Member member) {
+            void elected(SimulatedMember member) {
                 member.forgetHolders();
             }
         });
@@ -79,7 +79,7 @@ class LeaseSimulationTest {
     void aNewLeaderThatTakesWhatItAppliedAsStableIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
-            void ready(Member member) {
+            void ready(SimulatedMember member) {
                 member.leases.advanceStable(member.applied);
             }
         });
@@ -89,7 +89,7 @@ class LeaseSimulationTest {
     void aReadOfAnUnstableValueIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
-            boolean isSettled(Member member, int key) {
+            boolean isSettled(SimulatedMember member, int key) {
                 return true;
             }
         });

@@ -60,7 +60,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         alone = members.size() == 1;
         longest = (20 + chance.nextInt(100)) * MILLI;
         mostCopies = 1 + chance.nextInt(3);
-        for (Member member : members) {
+        for (SimulatedMember member : members) {
             servers.add(new Server(member, false));
         }
         for (int i = 0; i < CLIENTS; i++) {
@@ -90,7 +90,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     /** Returns how long clients may rely on a member's lease. */
-    long left(Member member, long at) {
+    long left(SimulatedMember member, long at) {
         if (alone) {
             return member.isStopping ? 0 : Long.MAX_VALUE;
         }
@@ -101,7 +101,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         return true;
     }
 
-    boolean isSettled(Member member, int key, boolean absent) {
+    boolean isSettled(SimulatedMember member, int key, boolean absent) {
         return member.leases.isSettled(CACHE, KEY[key], absent);
     }
 
@@ -173,24 +173,24 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     // Members
 
-    private Server server(Member member) {
+    private Server server(SimulatedMember member) {
         return servers.get(member.id);
     }
 
     final class Server {
-        final Member member;
+        final SimulatedMember member;
         final SubLeases subLeases;
         /** The marker on disk: whether this member may have granted leases. */
         private boolean hasGranted;
         /** The latest leader time in the log, applied or not. */
         private long seenMillis;
 
-        private @Nullable Member leader;
+        private @Nullable SimulatedMember leader;
         private int term;
         private int matched;
         private int readyIn;
 
-        Server(Member member, boolean hasGranted) {
+        Server(SimulatedMember member, boolean hasGranted) {
             this.member = member;
             this.hasGranted = hasGranted;
             subLeases =
@@ -225,7 +225,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
         /** Acknowledges the indexes that are no longer held back. */
         private void saysMore() {
-            Member to = leader;
+            SimulatedMember to = leader;
             if (member.leads > 0) {
                 member.stabilize();
             } else if (to != null && member.currentTerm == term) {
@@ -284,7 +284,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
     }
 
-    private void after(Member member, long pause, Runnable action) {
+    private void after(SimulatedMember member, long pause, Runnable action) {
         if (pause > 0) {
             member.at(now + pause, action);
         } else {
@@ -293,7 +293,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     /** Returns whether the key has a value, rather than only the index at which one expired. */
-    private static boolean isWritten(Member member, int key, int value) {
+    private static boolean isWritten(SimulatedMember member, int key, int value) {
         int written = value == 0 ? -1 : member.log.get(value - 1).key();
         return written == key || written == ALL;
     }
@@ -303,12 +303,12 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void afterDelegatedLeases(Member member, Runnable release) {
+    void afterDelegatedLeases(SimulatedMember member, Runnable release) {
         server(member).tell(callBack(server(member).subLeases, member.clock()));
         awaitEnd(member, release);
     }
 
-    private void awaitEnd(Member member, Runnable release) {
+    private void awaitEnd(SimulatedMember member, Runnable release) {
         if (mayGiveBack(server(member))) {
             server(member).hasGranted = false;
             release.run();
@@ -332,7 +332,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void appending(Member member, int index, Entry entry) {
+    void appending(SimulatedMember member, int index, Entry entry) {
         Server server = server(member);
         server.seenMillis = Math.max(server.seenMillis, entry.millis());
         if (member.leads == 0 || looksAtItsOwn()) {
@@ -341,7 +341,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    int answers(Member member, Member leader, int of, int matched) {
+    int answers(SimulatedMember member, SimulatedMember leader, int of, int matched) {
         Server server = server(member);
         server.leader = leader;
         server.matched = of == server.term ? Math.max(server.matched, matched) : matched;
@@ -350,19 +350,19 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    int stableHere(Member member) {
+    int stableHere(SimulatedMember member) {
         return (int) Math.min(member.applied, confirmed(server(member), member.applied));
     }
 
     @Override
-    void replaced(Member member, int last) {
+    void replaced(SimulatedMember member, int last) {
         Server server = server(member);
         member.log.forEach(entry -> server.seenMillis = Math.max(server.seenMillis, entry.millis()));
         server.tell(replacing(server.subLeases, last, member.clock()));
     }
 
     @Override
-    void restarted(Member member, boolean wasGraceful) {
+    void restarted(SimulatedMember member, boolean wasGraceful) {
         Server before = server(member);
         before.readyIn = 0;
         before.leader = null;
@@ -382,17 +382,17 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void ready(Member member) {
+    void ready(SimulatedMember member) {
         server(member).readyIn = member.leads;
     }
 
     @Override
-    boolean wantsLease(Member member) {
+    boolean wantsLease(SimulatedMember member) {
         return !alone;
     }
 
     @Override
-    long millis(Member member) {
+    long millis(SimulatedMember member) {
         return now / MILLI + 7L * member.id;
     }
 
@@ -415,7 +415,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void reads(Member member, int key) {
+    void reads(SimulatedMember member, int key) {
         if (chance.nextInt(3) > 0) {
             return; // clients read more
         }
@@ -710,7 +710,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         } else if (chance.nextBoolean()) {
             any().install(leader());
         } else if (!alone && chance.nextBoolean()) { // a member misses entries while its client's lease has lapsed
-            Member member = client.server.member;
+            SimulatedMember member = client.server.member;
             member.cutUntil = now + 2 * LEASE_MILLIS * MILLI;
             client.idleUntil = member.cutUntil;
             at(member.cutUntil, () -> {

@@ -86,7 +86,7 @@ class SubLeaseSimulationTest {
     void aLeaseLongerThanThatOfTheMemberIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            long left(Member member, long at) {
+            long left(SimulatedMember member, long at) {
                 return Long.MAX_VALUE;
             }
         });
@@ -135,7 +135,7 @@ class SubLeaseSimulationTest {
     void aSingleNodeServingUnconfirmedWritesIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(4 * seed) {
             @Override
-            boolean isSettled(Member member, int key, boolean absent) {
+            boolean isSettled(SimulatedMember member, int key, boolean absent) {
                 return true;
             }
         });
@@ -180,7 +180,7 @@ class SubLeaseSimulationTest {
     void aSoleMemberThatGrantsALeaseWhileItStopsIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(4 * seed) {
             @Override
-            long left(Member member, long at) {
+            long left(SimulatedMember member, long at) {
                 return Long.MAX_VALUE;
             }
         });
@@ -192,7 +192,7 @@ class SubLeaseSimulationTest {
             private final int[] highest = new int[members.size()];
 
             @Override
-            void appending(Member member, int index, Entry entry) {
+            void appending(SimulatedMember member, int index, Entry entry) {
                 highest[member.id] = Math.max(highest[member.id], index);
                 super.appending(member, highest[member.id], entry);
             }
