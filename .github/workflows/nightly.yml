@@ -15,7 +15,7 @@ defaults:
 jobs:
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 330 # 220 for the tests; the rest for downloads and the builds of older releases
+    timeout-minutes: 330 # 220 for the tests; the rest for downloads and the build of the previous release
     container: # the tests use Debian's packages, and create network namespaces and mounts
       image: debian:bookworm
       options: --privileged --init --shm-size=4g
@@ -23,7 +23,7 @@ jobs:
       - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the upgrade tests build older releases
+          fetch-depth: 0 # the upgrade tests build the previous release
       - run: git config --global --add safe.directory "$PWD"
       - run: tests/install-packages all
       - uses: mamba-org/setup-micromamba@v2

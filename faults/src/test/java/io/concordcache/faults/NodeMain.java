@@ -56,7 +56,10 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
-/** A member or client process that executes commands as a {@link Child}. */
+/**
+ * A member or client process that executes commands as a {@link Child}. {@link RollingUpgradeRun} also starts the previous release's
+ * version of this class, with the same arguments, commands and journal format.
+ */
 final class NodeMain {
     /** The system property that says whether the cluster has several shards. */
     static final String SHARDED = "faults.sharded";

@@ -92,8 +92,8 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            CacheDefinition plain = CacheDefinition.named(name); // release 0.2.0 lacks withPartitioned
-            Outcome created = store.execute(new Command.CreateCache(partitioned ? plain.withPartitioned(true) : plain));
+            Outcome created = store.execute(
+                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
         ListenerChecker watch = new ListenerChecker(name, !partitioned);

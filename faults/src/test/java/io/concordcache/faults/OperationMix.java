@@ -42,7 +42,7 @@ final class OperationMix {
     /** Selects the actions of a worker. */
     enum Profile {
         ORDINARY,
-        /** Adds the bulk calls of JCache, which releases up to 0.4.0 do not keep atomic on an altered cache. */
+        /** Adds the bulk calls of JCache. */
         WITH_BULK,
         /** All generations share a partitioned cache, so it is never cleared. */
         PARTITIONED,

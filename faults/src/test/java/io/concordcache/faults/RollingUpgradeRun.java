@@ -5,16 +5,13 @@ import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.ConcordRelease;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests a rolling upgrade from the previous release under load, with rollbacks, leadership transfers and snapshot
  * installations between the releases, and one client of each release. Finalizes the upgrade at the end, and checks all
- * responses. The system properties {@code upgrade.*} give the class paths and select the short form.
+ * responses. The system properties {@code upgrade.*} give the class paths and the previous version, and select the short form.
  *
  * <p>If this release has a higher feature level than the previous one, finalizing needs all members upgraded and rules
  * out a rollback. Otherwise it changes nothing.
@@ -38,7 +35,6 @@ final class RollingUpgradeRun {
     private static final long TRANSFER_SECONDS = 60;
     private static final long COMMAND_SECONDS = 60;
     private static final long LEAST_OPERATIONS_PER_SECOND = 20;
-    private static final String UNKNOWN_RELEASE = "unknown";
     private static final String OLD_CLIENT = "c1";
     private static final String SNAPSHOT_TAKEN = "snapshot of the leader";
 
@@ -47,24 +43,24 @@ final class RollingUpgradeRun {
             "previous", System.getProperty("upgrade.previous.command"),
             "current", System.getProperty("upgrade.current.command")));
     private final Path output = Path.of(System.getProperty("upgrade.output"));
-    /** Release 0.2.0 predates feature levels. */
-    private final int previousLevel = (int) previousConstant(FeatureLevel.class, "LATEST", FeatureLevel.INITIAL);
 
-    /** Members report their release since 0.6.0. */
-    private final String previousName = (String) previousConstant(ConcordRelease.class, "VERSION", UNKNOWN_RELEASE);
+    private final String previousName = Objects.requireNonNull(System.getProperty("upgrade.previous.version"));
 
     private final int count;
     private final long millis;
     private final int rate;
     private final long base = System.nanoTime();
     private final OperationCounts counts = new OperationCounts(base);
-    private final Set<String> old = new HashSet<>();
     private final NodeProcesses nodes;
     private final JournalChecker judge;
     private final List<String> wrong = new ArrayList<>();
     private @Nullable String clusterId;
     private String step = "start";
-    private int level = previousLevel;
+
+    /** The feature level of the previous release's new clusters. */
+    private int previousLevel;
+
+    private int level;
 
     private RollingUpgradeRun(int members, long seconds, int rate, long seed) throws IOException {
         this.count = members;
@@ -74,18 +70,6 @@ final class RollingUpgradeRun {
         Path work = Files.createDirectories(output.resolve("work"));
         nodes = new NodeProcesses(work, output.resolve("logs"), members, 2, 0, seed, Canary.NONE, base);
         judge = new JournalChecker(nodes.journals(), output.resolve("evidence"), base, counts);
-    }
-
-    /** Returns the value of a constant in the previous release, or the fallback if that release lacks the class. */
-    private static Object previousConstant(Class<?> type, String name, Object fallback) throws IOException {
-        Path jar = Path.of(System.getProperty("upgrade.previous.core"));
-        try (URLClassLoader release = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
-            return release.loadClass(type.getName()).getField(name).get(null);
-        } catch (ClassNotFoundException e) {
-            return fallback;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read " + name + " in " + jar, e);
-        }
     }
 
     public static void main(String[] args) throws IOException {
@@ -185,6 +169,11 @@ final class RollingUpgradeRun {
         use(OLD_CLIENT, true);
         start(members);
         start(nodes.clients());
+        previousLevel = await("the feature level", () -> {
+            String said = said(members.get(0), "feature-level");
+            return said.startsWith("level ") ? Integer.valueOf(said.substring("level ".length())) : null;
+        });
+        level = previousLevel;
         nodes.all().forEach(this::load);
         step("all members of the previous release, at feature level " + level + "; a client of each release");
         checkClusterId();
@@ -235,7 +224,6 @@ final class RollingUpgradeRun {
     }
 
     private void finalizeUpgrade() {
-        awaitLateLoads();
         concord("current", "upgrade", "finalize", "--yes");
         level = FeatureLevel.LATEST;
         step("finalized: feature level " + level);
@@ -283,14 +271,13 @@ final class RollingUpgradeRun {
         }
     }
 
-    /** The status names each member's release, also through an older member, as far as that release reports names. */
+    /** The status names each member's release, also through a member of the previous release. */
     private void checkReleases(String onlyUpgraded, String older) {
         String upgraded =
                 ConcordRelease.VERSION + " (" + nodes.member(onlyUpgraded).name() + ")";
         for (String id : List.of(onlyUpgraded, older)) {
             String status = statusAt(id);
-            boolean reportsNames = id.equals(onlyUpgraded) || !previousName.equals(UNKNOWN_RELEASE);
-            if (reportsNames && !(status.contains(upgraded) && status.contains(previousName + " ("))) {
+            if (!(status.contains(upgraded) && status.contains(previousName + " ("))) {
                 wrong("the status at " + id + " lacks '" + upgraded + "' or '" + previousName + "': " + status);
             }
             if (status.replace(upgraded, "").contains(ConcordRelease.VERSION + " (")) {
@@ -323,26 +310,21 @@ final class RollingUpgradeRun {
                 () -> said(OLD_CLIENT, "fill 1 1").equals("ok") ? "" : null);
     }
 
-    /** Waits until a load whose key is removed meanwhile has the level's outcome at each process of this release. */
+    /** Waits until each process refuses a load whose key is removed meanwhile. */
     private void awaitLateLoads() {
-        String expected = level >= FeatureLevel.GUARDED_LOADS ? "refused" : "stored";
         for (String id : nodes.all()) {
-            if (!old.contains(id)) {
-                await(
-                        "a late load at " + id + " is " + expected,
-                        () -> said(id, "late-load").equals(expected) ? "" : null);
-            }
+            await(
+                    "a late load at " + id + " is refused",
+                    () -> said(id, "late-load").equals("refused") ? "" : null);
         }
     }
 
     /** The level never falls, so a process that reports one too high fails this, too. */
     private void awaitLevel() {
         for (String id : nodes.all()) {
-            if (!old.contains(id)) {
-                await(
-                        id + " reports feature level " + level,
-                        () -> said(id, "feature-level").equals("level " + level) ? "" : null);
-            }
+            await(
+                    id + " reports feature level " + level,
+                    () -> said(id, "feature-level").equals("level " + level) ? "" : null);
         }
     }
 
@@ -361,11 +343,6 @@ final class RollingUpgradeRun {
 
     private void use(String id, boolean ofPrevious) {
         nodes.setClassPath(id, ofPrevious ? previous : null);
-        if (ofPrevious) {
-            old.add(id);
-        } else {
-            old.remove(id);
-        }
     }
 
     private String said(String id, String command) {
@@ -467,14 +444,9 @@ final class RollingUpgradeRun {
         }
     }
 
-    /** All members whose release has cluster ids, which came with level 2, must report one id throughout the run. */
+    /** All members must report one id throughout the run. */
     private void checkClusterId() {
-        List<String> members = nodes.members().stream()
-                .filter(id -> previousLevel > FeatureLevel.INITIAL || !old.contains(id))
-                .toList();
-        if (members.isEmpty()) {
-            return;
-        }
+        List<String> members = nodes.members();
         String found = await(members + " have one cluster id", () -> {
             List<String> answers = members.stream()
                     .map(id -> said(id, "cluster-id"))

@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -54,9 +53,6 @@ final class Worker implements Runnable {
     private static final int CLEARS = 3;
 
     private static final int NEAR_GET_ALLS = 3;
-    /** False in the processes of release 0.3.0 and earlier, which the upgrade test starts. */
-    private static final boolean HAS_NEAR_GET_ALL = Arrays.stream(EntryReader.class.getMethods())
-            .anyMatch(method -> method.getName().equals("getAll"));
 
     /** The state shared by all workers of a process. */
     record Context(ObservedCaches caches, KeySelector keys, boolean isClient, Path journals, long pauseNanos) {
@@ -560,7 +556,7 @@ final class Worker implements Runnable {
     private void nearGetAll(Key key) {
         EntryReader reader = reader(key);
         for (int i = 0; i < NEAR_GET_ALLS; i++) {
-            countIfHit("get all", reader, () -> getAll(key, HAS_NEAR_GET_ALL ? reader : null));
+            countIfHit("get all", reader, () -> getAll(key, reader));
         }
     }
 

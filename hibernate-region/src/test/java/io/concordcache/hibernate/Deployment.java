@@ -8,7 +8,6 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -23,38 +22,12 @@ import org.hibernate.SessionFactory;
 /** The store and the releases of two application nodes, numbered 0 and 1. */
 public final class Deployment implements AutoCloseable {
     public enum Layout {
-        SINGLE_NODE(null, FeatureLevel.LATEST),
-        CLIENTS(null, FeatureLevel.LATEST),
+        SINGLE_NODE,
+        CLIENTS,
         /** Clients of three shards. */
-        SHARDS(null, FeatureLevel.LATEST),
+        SHARDS,
         /** Node 1 runs the previous release. */
-        MIXED_RELEASES("", FeatureLevel.LATEST),
-        /** Node 1 runs the release before that. */
-        BESIDE_0_6_0("0.6.0", FeatureLevel.LATEST),
-        /** Node 1 runs the first release with write checks and version floors. */
-        BESIDE_0_5_0("0.5.0", FeatureLevel.LATEST),
-        /** Node 1 runs the last release without write checks and version floors. */
-        BESIDE_0_4_0("0.4.0", FeatureLevel.LATEST),
-        /** The same before the upgrade of the servers is finalized. */
-        BESIDE_0_4_0_AT_LEVEL_3("0.4.0", 3);
-
-        /** The release of node 1: null for this one, empty for the previous one. */
-        private final String release;
-
-        private final int level;
-
-        Layout(String release, int level) {
-            this.release = release;
-            this.level = level;
-        }
-
-        public boolean isMixed() {
-            return release != null;
-        }
-
-        public boolean isBeside040() {
-            return "0.4.0".equals(release);
-        }
+        MIXED_RELEASES
     }
 
     private final List<CacheStore> stores = new ArrayList<>();
@@ -78,8 +51,7 @@ public final class Deployment implements AutoCloseable {
     /** @param wrapper wraps the stores of this release */
     public Deployment(Layout layout, UnaryOperator<CacheStore> wrapper) throws IOException, InterruptedException {
         this.wrapper = wrapper;
-        int level = layout.level;
-        previous = layout.isMixed() ? new PreviousRelease(layout.release) : null;
+        previous = layout == Layout.MIXED_RELEASES ? new PreviousRelease() : null;
         shards = layout == Layout.SHARDS ? ShardedCluster.start("second", "third") : null;
         if (shards != null) {
             cluster = null;
@@ -88,14 +60,12 @@ public final class Deployment implements AutoCloseable {
             cluster = null;
             stores.add(MemberStore.start(MemberSettings.memory()));
         } else {
-            cluster = LocalCluster.start(
-                    LocalCluster.freeMembers("m1"),
-                    settings -> RecordCopier.with(settings, Map.of("featureLevel", level)));
+            cluster = LocalCluster.start(1);
             for (int node = 0; node < (previous == null ? 2 : 1); node++) {
                 stores.add(ClientStore.connect(ClientSettings.of("concord", cluster.members())));
             }
         }
-        await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == level));
+        await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == FeatureLevel.LATEST));
     }
 
     /** Sets {@code await-unlock=true} on node 0. */

@@ -6,10 +6,10 @@ import io.concordcache.raft.member.LocalCluster;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,33 +20,29 @@ import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.registry.classloading.internal.ClassLoaderServiceImpl;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
-/** Runs an earlier release of Concord in this JVM. It shares Hibernate, the entities and the JDBC drivers with the tests. */
+/** Runs the previous release of Concord in this JVM. It shares Hibernate, the entities and the JDBC drivers with the tests. */
 public final class PreviousRelease implements AutoCloseable {
     private static final String PACKAGE = "io.concordcache.";
 
     private final URLClassLoader loader;
-    private final String version;
 
-    /** @param version empty for the previous release */
-    public PreviousRelease(String version) throws IOException, InterruptedException {
-        this.version = version;
+    public PreviousRelease() throws IOException, InterruptedException {
         List<URL> urls = new ArrayList<>();
-        for (Path jar : jars(version)) {
+        for (Path jar : jars()) {
             urls.add(jar.toUri().toURL());
         }
         loader = new ChildFirstLoader(urls.toArray(URL[]::new));
     }
 
-    /** Builds a release if necessary. The version is empty for the previous one. */
-    static List<Path> jars(String version) throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../faults/previous", version)
+    /** Builds the release if necessary. */
+    static List<Path> jars() throws IOException, InterruptedException {
+        Process build = new ProcessBuilder("../faults/previous")
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader().lines().toList();
         assertThat(build.waitFor()).as("%s", output).isZero();
         return Stream.of("hibernate-region", "raft-backend", "client", "core", "serialization")
                 .map(module -> Path.of(output.get(output.size() - 1), "modules", "concord-" + module + ".jar"))
-                .filter(Files::exists) // older releases lack some
                 .toList();
     }
 
@@ -59,9 +55,7 @@ public final class PreviousRelease implements AutoCloseable {
                 .applySetting(
                         "hibernate.cache.concord.uri",
                         "concord://" + cluster.members().get(0).address());
-        if (!version.equals("0.4.0")) { // which has no read-timeout
-            registry.applySettings(ReadTimeoutExtension.settings());
-        }
+        registry.applySettings(ReadTimeoutExtension.settings());
         SessionFactory factory = new Databases().open(registry, settings, entities);
         Object regions =
                 factory.unwrap(SessionFactoryImplementor.class).getCache().getRegionFactory();
@@ -85,6 +79,12 @@ public final class PreviousRelease implements AutoCloseable {
                 return findClass(name);
             }
             return super.loadClass(name, resolve);
+        }
+
+        /** The providers of this release may have other names, and do not implement the previous release's interfaces. */
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return name.startsWith("META-INF/services/" + PACKAGE) ? findResources(name) : super.getResources(name);
         }
     }
 

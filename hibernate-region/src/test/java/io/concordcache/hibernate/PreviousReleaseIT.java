@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
-import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.member.LocalCluster;
 import java.io.BufferedReader;
 import java.io.File;
@@ -12,7 +11,6 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -22,11 +20,8 @@ import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node of an earlier release runs beside a node of this release. */
+/** A node of the previous release runs beside a node of this release. */
 @Tag("system")
 @Timeout(900)
 @WithoutReadTimeout
@@ -62,10 +57,9 @@ class PreviousReleaseIT {
         }
     }
 
-    /** @param version empty for the previous release */
-    private static String classPathOf(String version) throws Exception {
+    private static String previousClassPath() throws Exception {
         return Stream.concat(
-                        PreviousRelease.jars(version).stream().map(Path::toString),
+                        PreviousRelease.jars().stream().map(Path::toString),
                         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                                 .filter(entry -> !entry.matches(".*/(classes|concord-[^/]*\\.jar)")))
                 .collect(Collectors.joining(File.pathSeparator));
@@ -73,29 +67,6 @@ class PreviousReleaseIT {
 
     @Test
     void eachHitsTheOthersValuesAndSeesItsCommits() throws Exception {
-        runBeside(classPathOf(""), 0);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0"})
-    @Tag("long")
-    void besideReleasesWithTheSameFormatsEachAlsoHitsTheOthersValues(String version) throws Exception {
-        runBeside(classPathOf(version), 0);
-    }
-
-    static List<String> releasesWithOtherValueFormats() {
-        return Rotation.share(List.of("0.3.0", "0.4.0"), 0, 2);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releasesWithOtherValueFormats")
-    @Tag("long")
-    void besideOlderReleasesEachReloadsTheOthersValues(String version) throws Exception {
-        runBeside(classPathOf(version), 2);
-    }
-
-    /** @param reloads the number of statements that a node needs for what the other has cached */
-    private static void runBeside(String classPath, int reloads) throws Exception {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database =
                 Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
@@ -104,16 +75,16 @@ class PreviousReleaseIT {
             String uri = "concord://" + cluster.members().get(0).address();
             try (SessionFactory factory = Application.open(url, uri)) {
                 Process process = new ProcessBuilder(
-                                Jvm.command("-cp", classPath, Application.class.getName(), url, uri))
+                                Jvm.command("-cp", previousClassPath(), Application.class.getName(), url, uri))
                         .redirectError(new File("target/previous-release.log"))
                         .start();
                 try {
                     UnaryOperator<String> previous = line -> ask(process, line);
                     UnaryOperator<String> current = line -> Application.apply(factory, line);
-                    assertSeen(previous, current, "a", reloads);
-                    assertSeen(previous, current, "b", reloads);
-                    assertSeen(current, previous, "c", reloads);
-                    assertSeen(current, previous, "d", reloads);
+                    assertSeen(previous, current, "a");
+                    assertSeen(previous, current, "b");
+                    assertSeen(current, previous, "c");
+                    assertSeen(current, previous, "d");
                 } finally {
                     process.destroyForcibly().waitFor();
                 }
@@ -128,12 +99,10 @@ class PreviousReleaseIT {
         return process.inputReader().lines().findFirst().orElseThrow();
     }
 
-    private static void assertSeen(
-            UnaryOperator<String> writer, UnaryOperator<String> reader, String name, int reloads) {
+    private static void assertSeen(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
         String names = name + "[" + name + "] ";
         assertThat(writer.apply(name)).startsWith(names);
         await().until(() -> writer.apply("").equals(names + 0));
-        assertThat(reader.apply("")).isEqualTo(names + reloads);
-        await().until(() -> reader.apply("").equals(names + 0));
+        assertThat(reader.apply("")).isEqualTo(names + 0);
     }
 }

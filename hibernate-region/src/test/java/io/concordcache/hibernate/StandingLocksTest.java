@@ -375,30 +375,6 @@ class StandingLocksTest {
     }
 
     @Test
-    @Tag("long")
-    void aQueryOfRelease060IsNeverStaleAndHitsOnceTheWritesPause() throws Exception {
-        SessionFactory writer = writer(storeOf(Writer.CLIENT));
-        SessionFactory older = closedAtEnd(closedAtEnd(new PreviousRelease("0.6.0"))
-                .open(
-                        cluster,
-                        Map.of(
-                                "hibernate.connection.url",
-                                database.url(),
-                                "hibernate.hbm2ddl.auto",
-                                "none",
-                                "hibernate.cache.region_prefix",
-                                prefix),
-                        Audit.class,
-                        Item.class));
-        eventually(() -> isHit(older));
-        awaitSilent(() -> {
-            insert(writer);
-            var unused = isHit(older);
-        });
-        eventually(() -> isHit(older));
-    }
-
-    @Test
     void aCommitThatChangesMoreTakesItsOwnLock() throws IOException {
         SessionFactory writer = writer(storeOf(Writer.CLIENT));
         SessionFactory reader = reader();

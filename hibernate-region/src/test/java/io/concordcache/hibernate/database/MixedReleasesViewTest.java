@@ -17,11 +17,10 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.View;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node of an earlier release shares the entries of a view with a node of this one. */
+/** A node of the previous release shares the entries of a view with a node of this one. */
 @Tag("system")
 @Tag("long")
 class MixedReleasesViewTest extends LibraryFixture {
@@ -41,11 +40,9 @@ class MixedReleasesViewTest extends LibraryFixture {
         return null;
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MIXED_RELEASES", "BESIDE_0_6_0"})
-    void anEarlierReleaseSeesTheWritesOfThisOneAndSharesItsHits(Deployment.Layout layout, @TempDir Path directory)
-            throws Exception {
-        try (Deployment deployment = new Deployment(layout)) {
+    @Test
+    void thePreviousReleaseSeesTheWritesOfThisOneAndSharesItsHits(@TempDir Path directory) throws Exception {
+        try (Deployment deployment = new Deployment(Deployment.Layout.MIXED_RELEASES)) {
             List<SessionFactory> nodes = deployment.open(
                     Map.of("hibernate.connection.url", "jdbc:h2:" + directory.resolve("library")),
                     Book.class,

@@ -8,7 +8,6 @@ import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,12 +20,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system")
 @ExtendWith(QuietHibernate.class)
 class InterleavedIT {
-    /**
-     * An update by release 0.4.0 caches a row that another transaction has soft-deleted, and leaves a natural id cached
-     * that it overwrites.
-     */
-    private static final Set<InterleavedModel> WRONG_IN_0_4_0 =
-            Set.of(InterleavedModel.SOFT_DELETE, InterleavedModel.DELETED_TARGETS, InterleavedModel.CASCADES);
 
     record Setup(Layout layout, Mode mode, int rounds) {}
 
@@ -47,9 +40,7 @@ class InterleavedIT {
                 new Setup(Layout.SINGLE_NODE, Mode.BATCHES, 25),
                 new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
                 new Setup(Layout.MIXED_RELEASES, Mode.PLAIN, 15),
-                new Setup(Layout.MIXED_RELEASES, Mode.QUERY_CACHE, 5),
-                new Setup(Layout.BESIDE_0_6_0, Mode.PLAIN, 15),
-                new Setup(Layout.BESIDE_0_4_0_AT_LEVEL_3, Mode.QUERY_CACHE, 5));
+                new Setup(Layout.MIXED_RELEASES, Mode.QUERY_CACHE, 5));
     }
 
     @ParameterizedTest
@@ -63,8 +54,7 @@ class InterleavedIT {
         return List.of(
                 new Setup(Layout.CLIENTS, Mode.PLAIN, 10),
                 new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
-                new Setup(Layout.MIXED_RELEASES, Mode.BATCHES, 10),
-                new Setup(Layout.BESIDE_0_4_0, Mode.BATCHES, 10));
+                new Setup(Layout.MIXED_RELEASES, Mode.BATCHES, 10));
     }
 
     @ParameterizedTest
@@ -81,7 +71,6 @@ class InterleavedIT {
                 deployment.withAwaitedUnlocks();
             }
             assertAll(InterleavedModel.selected(all.indexOf(setup), all.size())
-                    .filter(model -> !layout.isBeside040() || !WRONG_IN_0_4_0.contains(model))
                     .<Executable>map(model -> () -> Interleavings.assertNoDifference(
                             deployment, databases.get(), model, setup.mode(), setup.rounds())));
         }

@@ -63,7 +63,7 @@ class FleetSwitchTest extends CartFixture {
     void anInstanceOfThePreviousReleaseLeavesNoStaleEntry(Mode previousMode, Mode currentMode) throws Exception {
         Member hidden = Member.parse(FreePorts.address());
         Map<String, Object> listening = Map.of("listen", new InetSocketAddress(hidden.host(), hidden.port()));
-        try (PreviousRelease release = new PreviousRelease("");
+        try (PreviousRelease release = new PreviousRelease();
                 TcpProxy proxy = new TcpProxy(hidden);
                 LocalCluster cluster = LocalCluster.start(
                         List.of(Member.parse("m1=" + proxy.address().address())),

@@ -9,18 +9,14 @@ import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.SharedServers;
-import io.concordcache.raft.fuzz.Rotation;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Concurrent moves, edits and deletes of unversioned children on PostgreSQL leave no stale collection. */
 @Tag("system")
@@ -55,14 +51,8 @@ class MoveStressIT {
         }
     }
 
-    static Stream<Layout> otherLayouts() {
-        return Stream.concat(
-                Stream.of(Layout.SINGLE_NODE, Layout.SHARDS, Layout.BESIDE_0_6_0, Layout.BESIDE_0_5_0),
-                Rotation.share(List.of(Layout.BESIDE_0_4_0, Layout.BESIDE_0_4_0_AT_LEVEL_3), 0, 2).stream());
-    }
-
     @ParameterizedTest
-    @MethodSource("otherLayouts")
+    @EnumSource(names = {"SINGLE_NODE", "SHARDS"})
     @Tag("long")
     void noCollectionIsStaleInTheOtherLayouts(Layout layout) throws Exception {
         noCollectionIsStale(layout);

@@ -11,6 +11,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -43,12 +44,16 @@ class DelayedReleaseIT {
     private static final String THIS_RELEASE = System.getProperty("java.class.path");
 
     private final List<Member> members = LocalCluster.freeMembers(3);
+
+    @TempDir
+    private Path directory;
+
     private DelayingCallProxy toLeader;
     private TcpProxy toFollower;
     private Processes cluster;
 
     @BeforeEach
-    void createCluster(@TempDir Path directory, TestInfo test) throws IOException {
+    void createCluster(TestInfo test) throws IOException {
         List<Member> listening = LocalCluster.freeMembers(2);
         toLeader = new DelayingCallProxy(members.get(0), listening.get(0));
         toFollower = new TcpProxy(members.get(1).port(), listening.get(1));
@@ -85,7 +90,7 @@ class DelayedReleaseIT {
     /** A leader of 0.7.0 ends whichever lease the sender of a release holds. */
     @Test
     @Tag("long")
-    void aRestartIsSafeUnderALeaderOf070() {
+    void aRestartIsSafeUnderALeaderOf070() throws IOException {
         startAs070();
         upgrade(FOLLOWER);
         cluster.makeLeader(LEADER);
@@ -101,7 +106,7 @@ class DelayedReleaseIT {
 
     @Test
     @Tag("long")
-    void anUpgradeIsSafeUnderALeaderOf070() {
+    void anUpgradeIsSafeUnderALeaderOf070() throws IOException {
         startAs070();
 
         Hold release = stopFollowerWithLease();
@@ -116,7 +121,7 @@ class DelayedReleaseIT {
     /** The release of 0.7.0 names no grant. */
     @Test
     @Tag("long")
-    void theUpgradeOfTheLastMemberOf070IsSafe() {
+    void theUpgradeOfTheLastMemberOf070IsSafe() throws IOException {
         startAs070();
         upgrade(THIRD);
         upgrade(LEADER);
@@ -135,7 +140,8 @@ class DelayedReleaseIT {
         cluster.put(LEADER, "k", "old");
     }
 
-    private void startAs070() {
+    /** Compiles a driver for that release, whose internal types differ from those that {@link MemberMain} uses. */
+    private void startAs070() throws IOException {
         List<String> output =
                 Commands.run("../faults/previous", "0.7.0").lines().toList();
         String classPath = Stream.concat(
@@ -143,7 +149,18 @@ class DelayedReleaseIT {
                         Arrays.stream(THIS_RELEASE.split(File.pathSeparator))
                                 .filter(entry -> entry.endsWith("test-classes") || entry.endsWith("-tests.jar")))
                 .collect(Collectors.joining(File.pathSeparator));
-        members.forEach(member -> cluster.options(member.id()).classPath = classPath);
+        Path driver = Files.createDirectory(directory.resolve("driver"));
+        Path source =
+                Files.copy(Path.of("src/test/resources/older/MemberMain-0.7.0.txt"), driver.resolve("MemberMain.java"));
+        Commands.run(
+                Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                "-proc:none",
+                "-cp",
+                classPath,
+                "-d",
+                driver.toString(),
+                source.toString());
+        members.forEach(member -> cluster.options(member.id()).classPath = driver + File.pathSeparator + classPath);
         start();
     }
 

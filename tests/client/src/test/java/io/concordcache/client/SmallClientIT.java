@@ -31,7 +31,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,9 +43,6 @@ class SmallClientIT {
     private static final String MAIN = "com.example.orders.Orders";
     private static final Path MAIN_SOURCE = EXAMPLE.resolve(MAIN.replace('.', '/') + ".java");
     private static final String BACKEND = "io.concordcache:concord-raft-backend";
-    private static final String PREVIOUS = ""; // the default of faults/previous
-    private static final String LAST_WITH_GRPC_STREAMS = "0.3.0";
-    private static final String FIRST_WITH_LINK_STREAMS = "0.4.0";
     private static final String[] RESULTS = {"created Order[item=tea, count=2]", "order 17 is Order[item=tea, count=2]"
     };
 
@@ -253,51 +249,14 @@ class SmallClientIT {
     @Test
     @Tag("system")
     void serversStreamToAClientOfThePreviousRelease() throws Exception {
-        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(PREVIOUS)), 0))
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, previousRelease()), 0))
                 .contains(RESULTS);
     }
 
     @Test
     @Tag("system")
-    void runsWithAServerOfThePreviousRelease() throws Throwable {
-        withServerOf(
-                PREVIOUS,
-                older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {FIRST_WITH_LINK_STREAMS, "0.5.0", "0.6.0"})
-    @Tag("system")
-    @Tag("long")
-    void streamsWorkInBothDirectionsWithOlderReleases(String version) throws Throwable {
-        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(version)), 0))
-                .contains(RESULTS);
-        withServerOf(
-                version,
-                older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
-    }
-
-    @Test
-    @Tag("system")
-    @Tag("long")
-    void serversStillStreamToAGrpcClient() throws Exception {
-        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(LAST_WITH_GRPC_STREAMS)), 0))
-                .contains(RESULTS);
-    }
-
-    @Test
-    @Tag("system")
-    @Tag("long")
-    void aGrpcServerNeedsTheArtifactThatTheErrorNames() throws Throwable {
-        withServerOf(LAST_WITH_GRPC_STREAMS, older -> {
-            assertThat(run(asModule(client(older), example), 1)).contains("older than 0.4.0", BACKEND);
-            assertThat(run(onClassPath(client(older), MAIN, example, bundle("jcache-client"), backend()), 0))
-                    .contains(RESULTS);
-        });
-    }
-
-    private static void withServerOf(String version, ThrowingConsumer<List<Member>> test) throws Throwable {
-        List<String> command = onClassPath(secured(serverTls), "io.concordcache.server.Main", release(version));
+    void runsWithAServerOfThePreviousRelease() throws Exception {
+        List<String> command = onClassPath(secured(serverTls), "io.concordcache.server.Main", previousRelease());
         List<Member> older = LocalCluster.freeMembers("old");
         Path home = Files.createTempDirectory(directory, "old");
         command.addAll(List.of(
@@ -314,14 +273,14 @@ class SmallClientIT {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> !server.isAlive() || Files.readString(log).contains("serving"));
             assertThat(log).content().contains("serving");
-            test.accept(older);
+            assertThat(run(asModule(client(older), example), 0)).contains(RESULTS);
         } finally {
             server.destroyForcibly().waitFor();
         }
     }
 
-    private static String release(String version) throws Exception {
-        List<String> output = run(List.of(ROOT.resolve("faults/previous").toString(), version), 0)
+    private static String previousRelease() throws Exception {
+        List<String> output = run(List.of(ROOT.resolve("faults/previous").toString()), 0)
                 .lines()
                 .toList();
         return output.get(output.size() - 1) + "/lib/*";
