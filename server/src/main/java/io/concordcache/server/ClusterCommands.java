@@ -102,7 +102,7 @@ final class ClusterCommands {
 
         private String effect() {
             try (AdminClient server = target.connectToServer()) {
-                return options.previewOr(server.previewRemoval(id), "remove the member '" + id + "'");
+                return server.previewRemoval(id);
             }
         }
     }
@@ -122,9 +122,7 @@ final class ClusterCommands {
 
         @Override
         int run(AdminClient server) {
-            String effect = options.previewOr(
-                    server.previewRecovery(),
-                    "continue without the unreachable members; if they are still running, there will be two clusters");
+            String effect = server.previewRecovery();
             if (options.approve(target, () -> effect)) {
                 server.admin().recover();
                 print("leader", server.admin().status().leaderName(), "effect", effect);
@@ -144,7 +142,7 @@ final class ClusterCommands {
             name = "finalize",
             description = {
                 "Raises the feature level to the newest, which turns on the features that older members could not replicate.",
-                "All members must be running the new release. They cannot be rolled back afterwards; older clients keep working."
+                "All members must be running the new release. They cannot be rolled back afterwards."
             },
             footerHeading = "%nExamples:%n",
             footer = "  concord upgrade finalize --yes")

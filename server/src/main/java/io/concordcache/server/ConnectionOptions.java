@@ -8,7 +8,6 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.shard.route.RoutingStore;
-import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,16 +108,8 @@ final class ConnectionOptions {
         return info;
     }
 
-    private static boolean isAddedShard(RoutingStore store) {
-        try {
-            return store.shardState().identity().isDataShard();
-        } catch (RequestRejectedException e) {
-            return false; // an older release
-        }
-    }
-
     private static String missingCacheHint(RoutingStore store, String name) {
-        if (isAddedShard(store)) {
+        if (store.shardState().identity().isDataShard()) {
             return "these servers are an added shard; connect to the servers of the home shard";
         }
         return store.caches().stream()

@@ -1,7 +1,6 @@
 package io.concordcache.server;
 
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -25,15 +24,6 @@ final class DestructiveOptions {
             confirmation.confirm(effect.get());
         }
         return !dryRun;
-    }
-
-    /** Returns the cluster's preview. An older release has none, which fails a dry run. */
-    String previewOr(@Nullable String preview, String generalEffect) {
-        if (preview == null && dryRun) {
-            throw new IllegalArgumentException(
-                    "a member runs an older release, which has no dry run; nothing was changed");
-        }
-        return preview == null ? generalEffect : preview;
     }
 
     boolean isDryRun() {

@@ -29,9 +29,9 @@ import picocli.CommandLine.Command;
             "On the home shard's servers it shows all shards, and exits with 1 if any has no leader.",
             "The second table shows each member's clients. Local hits came from their near caches, remote reads from the"
                     + " member. Unacknowledged invalidations delay writes.",
-            "The last table shows each client. Its address needs the access role admin, and its release is unknown up to 0.6.0.",
+            "The last table shows each client. Its address needs the access role admin.",
             "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit.",
-            "releases: unknown if the member does not respond, or if it or the reporting member runs 0.5.0 or older."
+            "releases: unknown if the member does not respond."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
@@ -208,7 +208,7 @@ final class StatusCommand extends SingleServerCommand {
         }
     }
 
-    /** Groups the members by release, such as {@code 0.6.0 (a, b), unknown (c)}. */
+    /** Groups the members by release, such as {@code 0.7.0 (a, b), unknown (c)}. */
     private static String describeReleases(ClusterStatus status, Map<String, String> releases) {
         Map<String, String> names = new TreeMap<>();
         for (MemberStatus each : status.members()) {

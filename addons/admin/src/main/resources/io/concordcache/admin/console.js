@@ -39,7 +39,7 @@ async function lookAtUsage(get) {
   chart(at, metrics, usage);
   const unknown = usage.members.filter(member => !member.caches).map(member => member.id);
   banner($('partial'), unknown.length ? 'Reads and hits at ' + unknown.join(', ')
-    + ' are unknown and left out: no response, or an older release.' : '');
+    + ' are unknown and left out: no response.' : '');
   return usage;
 }
 

@@ -105,7 +105,7 @@ class RoundTripsTest {
         return new Cost(
                 factory.getStatistics().getPrepareStatementCount(),
                 factory == uncached ? 0 : waits(factory),
-                requests("Read", "ReadUnderLease", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
+                requests("Read", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
     }
 
     private Cost cost(SessionFactory factory, Runnable work) {

@@ -90,7 +90,7 @@ public final class EventQueue {
         missedNanos = now;
         countGap();
         LOG.warn(
-                "the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), a server runs 0.4.0, or the cache or its store was replaced",
+                "the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), or the cache or its store was replaced",
                 cache);
     }
 

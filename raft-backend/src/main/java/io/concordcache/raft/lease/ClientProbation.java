@@ -23,13 +23,11 @@ final class ClientProbation {
         this.leaseNanos = leaseNanos;
     }
 
-    /** @param isFirstFree whether a single delay, as by one long GC pause, is only remembered */
-    void start(String client, long now, boolean isFirstFree) {
+    /** A single delay, as by one long GC pause, is only remembered. */
+    void start(String client, long now) {
         terms.values().removeIf(term -> now - term.end > REMEMBERED_PERIODS * leaseNanos);
         Term last = terms.get(client);
-        int periods = last == null
-                ? (isFirstFree ? 0 : FIRST_PERIODS)
-                : Math.min(MAX_PERIODS, Math.max(FIRST_PERIODS, 2 * last.periods));
+        int periods = last == null ? 0 : Math.min(MAX_PERIODS, Math.max(FIRST_PERIODS, 2 * last.periods));
         terms.put(client, new Term(now + periods * leaseNanos, periods));
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The member must follow this protocol:
  * <ul>
- * <li>When a client requests, renews or resumes a lease, call {@link #renewResumable}; for one of release 0.3.0, {@link #renew}.
+ * <li>When a client requests, renews or resumes a lease, call {@link #renew}.
  * <li>When a client wants to cache what it reads, call {@link #tryRegister} after the linearizable read.
  * <li>Before appending entries to the log, as follower or leader, call {@link #appending}. Send the
  *     {@link Invalidation}s to the clients, and pass their acknowledgements to {@link #acknowledge}.
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *     call {@link #revokeAll}. Release it only once {@link #allLeasesEnded} is true.
  * </ul>
  *
- * <p>An expired resumable lease has <i>lapsed</i>: it keeps its registrations and queues its invalidations, and no write waits for it.
+ * <p>An expired lease has <i>lapsed</i>: it keeps its registrations and queues its invalidations, and no write waits for it.
  *
  * <p>A leader change needs no action, because the new leader also waits for this member. One instance lives as long as
  * the process, across restarts of the Raft server.
@@ -115,7 +115,6 @@ public final class SubLeases {
         long end;
         boolean calledBack;
 
-        boolean isResumable;
         boolean hasLapsed;
         long queuedBytes;
 
@@ -214,7 +213,7 @@ public final class SubLeases {
     // Leases
 
     /**
-     * Grants or renews a client's lease. Send the response immediately or not at all.
+     * Grants, renews or resumes a client's lease. Send the response immediately or not at all.
      *
      * @param client identifies the client process, for probation
      * @param number the client's current lease; {@link SubLeaseGrant#NO_LEASE} for none
@@ -243,16 +242,6 @@ public final class SubLeases {
                 lease.number,
                 (long) (length * DRIFT_FACTOR),
                 lease.missed != null ? lease.missed : surplus(lease, now));
-    }
-
-    /** As {@link #renew}, for a client that keeps its entries when the lease expires. */
-    public synchronized SubLeaseGrant renewResumable(String client, long number, long now) {
-        SubLeaseGrant granted = renew(client, number, now);
-        Lease lease = leases.get(granted.lease());
-        if (lease != null) {
-            lease.isResumable = true;
-        }
-        return granted;
     }
 
     private @Nullable Lease find(long number) {
@@ -417,13 +406,13 @@ public final class SubLeases {
         for (Lease lease : List.copyOf(leases.values())) {
             if (now - lease.end > 0) {
                 if (lease.unacknowledged.values().stream().anyMatch(pending -> pending.index != Long.MAX_VALUE)) {
-                    probation.start(lease.client, now, lease.isResumable);
+                    probation.start(lease.client, now);
                 }
                 lapses++;
-                if (lease.isResumable && !lease.calledBack) {
-                    lapse(lease);
-                } else {
+                if (lease.calledBack) {
                     forget(lease);
+                } else {
+                    lapse(lease);
                 }
             } else if (next - lease.end > 0) {
                 next = lease.end;
@@ -446,7 +435,6 @@ public final class SubLeases {
         Lease lease = find(number);
         if (lease == null
                 || lease.calledBack
-                || (now - lease.end > 0 && !lease.isResumable)
                 || lease.copies.size() >= 2 * mostCopies
                 || indexBytes >= budget.limit().getAsLong()
                 || writeSketch.writtenAt(key) > applied // the value may already be stale
@@ -566,7 +554,7 @@ public final class SubLeases {
             }
         }
 
-        /** Names the keys, which clients of all releases understand, unless they are too many for a message. */
+        /** Names the keys, unless they are too many for a message. */
         void slots(long partitionId, SlotSet slots) {
             List<KeyHolderIndex.HeldKey<Lease>> moving = holders.ofCache(partitionId).stream()
                     .filter(held -> slots.containsKey(held.slot.key()))

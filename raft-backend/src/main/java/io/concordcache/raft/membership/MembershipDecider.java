@@ -339,28 +339,28 @@ public final class MembershipDecider {
                 .orElse(null);
     }
 
-    /** A cluster of release 0.2.0 gets its id when all members report, in this term, that they are upgraded and have none. */
+    /** A cluster of release 0.2.0 gets its id when all members report, in this term, that they have none. */
     private Decision assignId(ProbeResults peers) {
         ProbeResult own = peers.own();
         if (own.clusterId().isKnown()) {
             return Decision.NONE;
         }
         long term = own.status().term();
-        boolean allUpgraded = true;
+        boolean allHaveNone = true;
         for (Member member : own.all()) {
             ProbeResult here = peers.from(member, ClusterId.NONE);
-            if (here == null || here.details() == null || here.status().term() != term) {
-                allUpgraded = false;
+            if (here == null || here.status().term() != term) {
+                allHaveNone = false;
             } else if (here.clusterId().isKnown() && own.member().id().equals(here.leader())) {
                 return new Decision.AssignId(
                         new ClusterId(
                                 here.clusterId().bootstrap(), own.clusterId().epoch()),
                         term);
             } else {
-                allUpgraded &= !here.clusterId().isKnown();
+                allHaveNone &= !here.clusterId().isKnown();
             }
         }
-        return allUpgraded
+        return allHaveNone
                 ? new Decision.AssignId(context.newClusterId(own.clusterId().epoch()), term)
                 : Decision.NONE;
     }

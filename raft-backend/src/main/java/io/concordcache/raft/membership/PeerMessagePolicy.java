@@ -8,15 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerMessagePolicy {
     private PeerMessagePolicy() {}
 
-    /**
-     * Returns why a Raft message is refused, or null. Members that a recovery left behind are fenced by its epoch.
-     *
-     * @param sender null for a member of release 0.2.0 or older
-     */
-    public static @Nullable String raftRefusal(ClusterId own, @Nullable ClusterId sender) {
-        if (sender == null) {
-            return null;
-        }
+    /** Returns why a Raft message is refused, or null. Members that a recovery left behind are fenced by its epoch. */
+    public static @Nullable String raftRefusal(ClusterId own, ClusterId sender) {
         if (!own.matches(sender)) {
             return otherCluster(own, sender);
         }
@@ -37,10 +30,7 @@ public final class PeerMessagePolicy {
         return "this member belongs to the cluster with id " + own.text() + ", not " + sender.text();
     }
 
-    /**
-     * Returns whether a member reports its log position for another's read. This also guards readers that send no
-     * envelope.
-     */
+    /** Returns whether a member reports its log position for another's read. */
     public static boolean reportsPosition(Membership membership, String self, String reader) {
         return membership.find(self) != null && membership.find(reader) != null;
     }

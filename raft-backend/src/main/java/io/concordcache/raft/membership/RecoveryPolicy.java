@@ -59,7 +59,7 @@ public final class RecoveryPolicy {
         }
         ProbeResult best = survivors.stream()
                 .filter(here -> !here.members().isEmpty())
-                .max(byLog(survivors))
+                .max(byLog())
                 .orElse(null);
         if (best == null) {
             return new Refused("no responding member has any data; start one that does, or start all members of the"
@@ -104,14 +104,10 @@ public final class RecoveryPolicy {
                 .orElseGet(peers::otherCluster);
     }
 
-    /**
-     * Compares by term first (Raft, 5.4.1), unless a member of an older release does not report it. All survivors get
-     * the same order.
-     */
-    private static Comparator<ProbeResult> byLog(List<ProbeResult> survivors) {
-        boolean knowsTerms = survivors.stream().allMatch(here -> here.details() != null);
+    /** Compares by term first (Raft, 5.4.1). All survivors get the same order. */
+    private static Comparator<ProbeResult> byLog() {
         return Comparator.<ProbeResult>comparingLong(here -> here.clusterId().epoch())
-                .thenComparingLong(here -> knowsTerms ? here.lastTerm() : 0)
+                .thenComparingLong(ProbeResult::lastTerm)
                 .thenComparingLong(here -> here.status().lastIndex())
                 .thenComparing(here -> Membership.of(here).isVoter(here.member().id()))
                 .thenComparing(here -> here.member().id(), Comparator.reverseOrder());

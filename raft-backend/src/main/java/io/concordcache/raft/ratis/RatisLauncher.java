@@ -71,11 +71,11 @@ public final class RatisLauncher {
                 new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
         parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
         parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
-        GrpcServices.Customizer streams = GrpcService.on(settings.clusterName(), handler, tls, members);
+        GrpcServices.Customizer grpc = GrpcService.on(tls, members);
         PortThreads threads = new PortThreads();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (builder, types) -> threads.serve(streams.customize(builder, types)
+                (builder, types) -> threads.serve(grpc.customize(builder, types)
                         .channelFactory(() -> new SharedPort(
                                 links, tls != null, settings.security().limits()))));
         Closeable port = new MemberPort(links, threads);

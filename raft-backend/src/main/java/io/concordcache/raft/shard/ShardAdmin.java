@@ -84,7 +84,7 @@ public final class ShardAdmin implements ShardChange.Handler {
             try {
                 return server.changeShards(change);
             } catch (RequestRejectedException e) {
-                if (e.reason() != Reason.NOT_UNDERSTOOD) { // otherwise it is embedded, or runs release 0.3.0
+                if (e.reason() != Reason.NOT_UNDERSTOOD) { // otherwise it is embedded
                     throw e;
                 }
             }

@@ -5,8 +5,6 @@ import static io.concordcache.raft.member.TextCache.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.link.LinkCompression;
-import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.settings.ClientSettings;
@@ -16,9 +14,6 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
-import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -62,14 +57,6 @@ class ClientActivityIT {
                 await().until(() -> total(operator, ClientActivity::lapsedLeases) > 0);
             }
             await().until(() -> total(operator, ClientActivity::connected) == 0);
-
-            try (MemberChannels older = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
-                Response response = older.call(operator.member(), new Request.Status(true), Duration.ofSeconds(10))
-                        .join();
-                assertThat(((Response.Status) response).status().members())
-                        .as("a caller of 0.3.0 cannot decode it")
-                        .allMatch(member -> member.activity() == null);
-            }
         }
     }
 }

@@ -172,11 +172,12 @@ class ClientLeaseIT {
         Request.Read read = new Request.Read(cache, List.of(TextCache.bytes("k")), ReadLevel.LINEARIZABLE, 0);
         var unused = client.call(member, read, timeout).join();
         long asked = System.nanoTime();
-        Response.LeaseGrant grant = (Response.LeaseGrant)
-                client.call(member, new Request.Lease("silent", 0), timeout).join();
-        Response.LeasedEntries entries =
-                (Response.LeasedEntries) client.call(member, new Request.ReadUnderLease(read, grant.lease()), timeout)
-                        .join();
+        Response.LeaseGrant grant = (Response.LeaseGrant) client.call(
+                        member, new Request.ResumableLease("silent", 0, 0, new Request.AccessSample(Map.of())), timeout)
+                .join();
+        Response.ConditionalEntries entries = (Response.ConditionalEntries) client.call(
+                        member, new Request.ConditionalRead(cache, read.keys(), List.of(0L), 1, grant.lease()), timeout)
+                .join();
         return entries.cacheable().get(0) ? asked + grant.nanos() : null;
     }
 
@@ -212,12 +213,6 @@ class ClientLeaseIT {
                 TextCache.put(member, cache, "k", "2");
                 assertThat(held(member)).isEqualTo(new LeasedClients(1, 0, 1, 0));
             }
-            // A 0.1.0 client could not decode the additional fields.
-            assertThat(((Response.Status) ask(cluster, new Request.Status()))
-                            .status()
-                            .members())
-                    .hasSize(members)
-                    .allSatisfy(each -> assertThat(each.clients()).isNull());
             assertThat(((Response.ProbeResult) ask(cluster, new Request.Probe(null)))
                             .status()
                             .clients())

@@ -47,7 +47,7 @@ class MoveInvalidationTest {
     }
 
     private void renew() {
-        client.granted(client.nextLeaseRequest(now), grantor.renewResumable("c", client.leaseNumber(), now), now);
+        client.granted(client.nextLeaseRequest(now), grantor.renew("c", client.leaseNumber(), now), now);
     }
 
     private boolean register(Bytes key, long applied) {

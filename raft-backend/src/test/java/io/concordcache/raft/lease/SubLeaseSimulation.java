@@ -142,7 +142,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     SubLeaseGrant renew(Server server, String client, long lease) {
-        return server.subLeases.renewResumable(client, lease, server.member.clock());
+        return server.subLeases.renew(client, lease, server.member.clock());
     }
 
     /** Returns whether an unverified entry may serve again, now that the member has reported this version. */

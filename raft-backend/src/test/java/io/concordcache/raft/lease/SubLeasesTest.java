@@ -151,7 +151,12 @@ class SubLeasesTest {
         assertThat(leases.confirmed(LEASE)).isZero();
         assertThat(leases.confirmed(LEASE + 1)).isEqualTo(Long.MAX_VALUE);
 
-        long now = LEASE + 1;
+        assertThat(keeps(open("one", LEASE + 1), 2, LEASE + 1))
+                .as("one delay is free")
+                .isTrue();
+        assertThat(append(2, LEASE + 1)).hasSize(1);
+
+        long now = 2 * LEASE + 2;
         int refused = 0;
         for (; open("one", now) == SubLeaseGrant.NO_LEASE; now += LEASE / 3) {
             refused++;
@@ -263,42 +268,41 @@ class SubLeasesTest {
         SubLeaseGrant granted = bound.renew("one", SubLeaseGrant.NO_LEASE, 400);
         assertThat(granted.nanos()).isBetween(580L, 590L);
         assertThat(bound.renew("one", granted.lease(), 1_000)).isEqualTo(new SubLeaseGrant(granted.lease(), 0, null));
-        assertThat(bound.renew("one", granted.lease(), 1_001).lease()).isEqualTo(SubLeaseGrant.NO_LEASE);
+        assertThat(bound.renew("one", granted.lease(), 1_001).nanos()).isZero();
         assertThat(bound.allLeasesEnded(1_001)).isTrue();
     }
 
     @Test
     void aLeaseIsResumedAfterTenMinutesInWhichNoWriteWaited() {
-        long lease = leases.renewResumable("one", SubLeaseGrant.NO_LEASE, 0).lease();
+        long lease = leases.renew("one", SubLeaseGrant.NO_LEASE, 0).lease();
         keeps(lease, 1, 0);
         keeps(lease, 2, 0);
         long later = Duration.ofMinutes(10).toNanos();
         assertThat(append(1, later)).isEmpty();
         assertThat(leases.confirmed(later)).isEqualTo(Long.MAX_VALUE);
 
-        assertThat(leases.renewResumable("other", lease, later).lease()).isNotEqualTo(lease);
-        SubLeaseGrant resumed = leases.renewResumable("one", lease, later);
+        assertThat(leases.renew("other", lease, later).lease()).isNotEqualTo(lease);
+        SubLeaseGrant resumed = leases.renew("one", lease, later);
         assertThat(resumed.lease()).isEqualTo(lease);
         assertThat(resumed.surplus().keys()).containsExactly(new Slot(CACHE, key(1)));
         assertThat(leases.confirmed(later)).isEqualTo(Long.MAX_VALUE);
 
         leases.acknowledge(lease, resumed.surplus().number(), true);
-        assertThat(leases.renewResumable("one", lease, later).surplus()).isNull();
+        assertThat(leases.renew("one", lease, later).surplus()).isNull();
         assertThat(append(2, later)).hasSize(1);
     }
 
     @Test
     void aPausedClientResumesAtOnceUnlessItDelaysWritesAgain() {
-        long lease = leases.renewResumable("one", SubLeaseGrant.NO_LEASE, 0).lease();
+        long lease = leases.renew("one", SubLeaseGrant.NO_LEASE, 0).lease();
         keeps(lease, 1, 0);
         keeps(lease, 2, 0);
         assertThat(append(1, 0)).hasSize(1);
-        assertThat(leases.renewResumable("one", lease, 2 * LEASE).surplus().keys())
-                .containsExactly(new Slot(CACHE, key(1)));
+        assertThat(leases.renew("one", lease, 2 * LEASE).surplus().keys()).containsExactly(new Slot(CACHE, key(1)));
 
         assertThat(append(2, 2 * LEASE)).hasSize(1);
-        assertThat(leases.renewResumable("one", lease, 4 * LEASE).nanos()).isZero();
-        assertThat(leases.renewResumable("one", lease, 15 * LEASE).surplus().keys())
+        assertThat(leases.renew("one", lease, 4 * LEASE).nanos()).isZero();
+        assertThat(leases.renew("one", lease, 15 * LEASE).surplus().keys())
                 .as("all that were never acknowledged")
                 .containsExactly(new Slot(CACHE, key(1)), new Slot(CACHE, key(2)));
     }
@@ -313,21 +317,20 @@ class SubLeasesTest {
                 100_000,
                 0,
                 new IndexBudget(HeapLayout.COMPRESSED, () -> 100_000, counted::addAndGet));
-        long idle = bounded.renewResumable("idle", SubLeaseGrant.NO_LEASE, 0).lease();
+        long idle = bounded.renew("idle", SubLeaseGrant.NO_LEASE, 0).lease();
         for (int key = 0; key < 200; key++) {
             assertThat(bounded.tryRegister(idle, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0))
                     .isTrue();
         }
         long later = 2 * LEASE;
         bounded.appending(1, 0, write(0), later);
-        long busy =
-                bounded.renewResumable("busy", SubLeaseGrant.NO_LEASE, later).lease();
+        long busy = bounded.renew("busy", SubLeaseGrant.NO_LEASE, later).lease();
         for (int key = 200; key < 400; key++) {
             bounded.tryRegister(busy, new Slot(CACHE, key(key)), 1, Expiry.NEVER, later);
         }
 
-        assertThat(bounded.renewResumable("busy", busy, later).surplus()).isNull();
-        assertThat(bounded.renewResumable("idle", idle, later).lease()).isNotEqualTo(idle);
+        assertThat(bounded.renew("busy", busy, later).surplus()).isNull();
+        assertThat(bounded.renew("idle", idle, later).lease()).isNotEqualTo(idle);
         bounded.releaseLease(busy);
         assertThat(counted).hasValue(0);
     }

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -193,6 +194,50 @@ class BadInputIT extends BadInputFixture {
         try (RawPeer peer = RawPeer.silent(plainMember)) {
             peer.write((byte) 'C', (byte) 'N', (byte) 'C', (byte) 3);
             assertThat(peer.isCutOff()).isTrue();
+        }
+    }
+
+    /** Returns a request of the cluster {@code concord} as it follows the envelope. */
+    private static byte[] withoutEnvelope(Request request) {
+        byte[] whole = RawPeer.bytes(RequestCodec.encode("concord", request));
+        int versionAndNameLength = 2;
+        int start = new String(whole, StandardCharsets.ISO_8859_1).indexOf("concord") - versionAndNameLength;
+        return Arrays.copyOfRange(whole, start, whole.length);
+    }
+
+    @Test
+    @DisplayName("an older release")
+    void olderRelease() throws Exception {
+        byte[] retired = RawPeer.bytes(RequestCodec.encode("concord", new Request.Status()));
+        retired[retired.length - 1] = 6; // the status request of 0.1.0
+        try (RawPeer peer = RawPeer.greeted(plainMember)) {
+            for (byte[] request : List.of(retired, withoutEnvelope(new Request.Fence()))) {
+                Response.Failed refused = peer.frame(Link.Kind.CALL, request).refusal();
+                assertThat(refused.reason()).isEqualTo("NOT_UNDERSTOOD");
+                assertThat(refused.message()).contains("older than 0.7.0");
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("the requests that 0.7.0 sends without an envelope")
+    void requestsWithoutAnEnvelope() throws Exception {
+        for (Request request : List.of(
+                new Request.Token("0123456789abcdef"),
+                new Request.Introduction("client", "0.7.0", List.of()),
+                new Request.WatchHistory(),
+                new Request.Probe(null))) {
+            try (RawPeer peer = RawPeer.greeted(plainMember)) {
+                assertThat(peer.frame(Link.Kind.CALL, withoutEnvelope(request))
+                                .read()
+                                .response())
+                        .as("%s", request)
+                        .isNotInstanceOf(Response.Failed.class);
+            }
+        }
+        try (RawPeer peer = RawPeer.greeted(plainMember)) {
+            byte[] relay = withoutEnvelope(new Request.Relay(plainMember.address()));
+            assertThat(peer.frame(Link.Kind.CALL, relay).refusal().message()).contains("only the home shard relays");
         }
     }
 

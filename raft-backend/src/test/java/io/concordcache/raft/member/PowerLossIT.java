@@ -25,6 +25,7 @@ import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
+import io.concordcache.raft.wire.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +136,9 @@ class PowerLossIT extends FilesFixture {
                     LeaseMarker.in(disk),
                     new BufferPool(MemoryBudget.unshared()));
             leases.opened(0);
-            var unused = leases.grant("client", 0, new Caller("test", PeerCertificate.NOBODY, null));
+            var unused = leases.grant(
+                    new Request.ResumableLease("client", 0, 0, new Request.AccessSample(Map.of())),
+                    new Caller("test", PeerCertificate.NOBODY));
         } finally {
             timer.shutdownNow();
         }

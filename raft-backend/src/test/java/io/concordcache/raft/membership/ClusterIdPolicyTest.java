@@ -42,7 +42,6 @@ class ClusterIdPolicyTest {
     @Test
     void assignsNoIdWhileAMemberMayHaveAnUnknownOne() {
         assertThat(leaderDecides(upgraded(B))).isEqualTo(Decision.NONE);
-        assertThat(leaderDecides(upgraded(B), upgraded(C).of(null))).isEqualTo(Decision.NONE);
         assertThat(leaderDecides(upgraded(B), upgraded(C).term(2))).isEqualTo(Decision.NONE);
     }
 
@@ -65,7 +64,6 @@ class ClusterIdPolicyTest {
         assertThat(PeerMessagePolicy.raftRefusal(ID.recovered(), ID)).contains("recovery");
         assertThat(PeerMessagePolicy.raftRefusal(ID, ID.recovered())).isNull();
         assertThat(PeerMessagePolicy.raftRefusal(ID, ClusterId.NONE)).isNull();
-        assertThat(PeerMessagePolicy.raftRefusal(ID.recovered(), null)).isNull();
     }
 
     @Test

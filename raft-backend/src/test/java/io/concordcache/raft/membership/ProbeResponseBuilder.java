@@ -65,7 +65,6 @@ final class ProbeResponseBuilder {
         return this;
     }
 
-    /** @param id null for a member of release 0.2.0 */
     ProbeResponseBuilder of(ClusterId id) {
         clusterId = id;
         return this;
@@ -103,7 +102,7 @@ final class ProbeResponseBuilder {
                 leader,
                 THREE,
                 replicas,
-                clusterId == null ? null : new Response.Details(clusterId, lastTerm, 2, 0));
+                new Response.Details(clusterId, lastTerm, 2, 0));
     }
 
     static ProbeResults peers(ProbeResponseBuilder own, ProbeResponseBuilder... others) {

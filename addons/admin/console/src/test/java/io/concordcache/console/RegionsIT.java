@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** The table of Hibernate regions and roles. */
 class RegionsIT extends ConsoleFixture {
-    /** Release 0.4.0 reports regions, but no roles. */
     @Test
     void showsWhetherARegionPaysWithoutItsRoles() {
         useRegion("shop.Product", new RegionUse(1400, 100, 500, 120, 150_000_000));

@@ -5,7 +5,7 @@ import {count, duration, hitRatio, sum} from './format.js';
 import {fill, row} from './tables.js';
 
 /**
- * Adds up some roles of a region. The region's own counts can be higher, because releases before 0.5.0 report no roles, or lower,
+ * Adds up some roles of a region. The region's own counts can be higher or lower,
  * because they come from another response.
  *
  * @param counts the region's item in the status, if any

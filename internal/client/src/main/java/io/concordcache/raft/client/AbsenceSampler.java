@@ -27,7 +27,7 @@ final class AbsenceSampler {
         this.member = member;
     }
 
-    /** Returns null if no cause is known, also after a failure or a rejection by an older release. */
+    /** Returns null if no cause is known, also after a failure. */
     Change.@Nullable Kind causeOf(Bytes prefix, Bytes key) {
         Series series = byPrefix.computeIfAbsent(prefix, first -> new Series());
         if (series.keys.incrementAndGet() % INTERVAL == 0) {

@@ -81,13 +81,13 @@ public final class AdminClient implements AutoCloseable {
         return member;
     }
 
-    /** Describes what {@link ClusterAdmin#recover} would do, or throws its refusal; null from an older release. */
-    public @Nullable String previewRecovery() {
+    /** Describes what {@link ClusterAdmin#recover} would do, or throws its refusal. */
+    public String previewRecovery() {
         return admin.preview(new Request.PreviewRecovery());
     }
 
-    /** Describes what {@link ClusterAdmin#removeMember} would do, or throws its refusal; null from an older release. */
-    public @Nullable String previewRemoval(String id) {
+    /** Describes what {@link ClusterAdmin#removeMember} would do, or throws its refusal. */
+    public String previewRemoval(String id) {
         return admin.preview(new Request.PreviewRemoval(id));
     }
 
@@ -96,10 +96,9 @@ public final class AdminClient implements AutoCloseable {
         return admin;
     }
 
-    /** Returns the shard state of that server's Raft group. Needs a quorum, and a release that supports shards. */
+    /** Returns the shard state of that server's Raft group. Needs a quorum. */
     public ShardState shardState() {
-        return new ShardStateReader()
-                .read(request -> server.send(request, operationTimeout))
+        return RemoteShardReader.asShard(server.send(new Request.Shard(), operationTimeout))
                 .state();
     }
 

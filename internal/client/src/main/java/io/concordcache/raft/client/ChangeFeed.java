@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The change stream of one cache. It fails over between members and resumes at its cursor. Without a cursor, as for a near cache or
- * with a member of 0.4.0, it notifies the listener that changes may have been missed. Thread-safe.
+ * The change stream of one cache. It fails over between members and resumes at its cursor. Without a cursor, as for a near cache,
+ * it notifies the listener that changes may have been missed. Thread-safe.
  */
 final class ChangeFeed implements CacheStore.Subscription {
     /** The interval between calls of {@link #failOverIfStalled}. */

@@ -10,7 +10,6 @@ import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.OutcomeUnknownException;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -48,15 +47,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public ClusterStatus status(Duration timeout) {
-        try {
-            return status(new Request.Status(true, true), timeout);
-        } catch (RequestRejectedException e) {
-            return status(new Request.Status(true), timeout); // an older member; any other rejection is repeated
-        }
-    }
-
-    private ClusterStatus status(Request request, Duration timeout) {
-        if (servers.send(request, timeout) instanceof Response.Status status) {
+        if (servers.send(new Request.Status(), timeout) instanceof Response.Status status) {
             return status.status();
         }
         throw new StoreUnavailableException("a member sent an unexpected response");
@@ -69,7 +60,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
                     ? known.versions()
                     : Map.of();
         } catch (StoreException e) {
-            return Map.of(); // an older member, or one that has just failed
+            return Map.of(); // the member has just failed
         }
     }
 
@@ -80,7 +71,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
                     ? known.members()
                     : Map.of();
         } catch (StoreException e) {
-            return Map.of(); // an older member, or one that has just failed
+            return Map.of(); // the member has just failed
         }
     }
 
@@ -125,15 +116,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public void finalizeUpgrade() {
-        try {
-            change(new Request.RaiseLevel(FeatureLevel.LATEST));
-        } catch (RequestRejectedException e) {
-            throw e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD
-                    ? e
-                    : new RequestRejectedException(
-                            RequestRejectedException.Reason.NO_CLUSTER,
-                            "not finalized: the contacted member runs an older release; upgrade all members first");
-        }
+        change(new Request.RaiseLevel(FeatureLevel.LATEST));
         servers.refresh(operationTimeout);
     }
 
@@ -153,8 +136,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
                 : List.of();
     }
 
-    /** Returns the effect that a member predicts, or null if the member that decides runs a release without previews. */
-    @Nullable
+    /** Returns the effect that a member predicts. */
     String preview(Request request) {
         try {
             if (change(request) instanceof Response.Preview preview) {
@@ -163,11 +145,6 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
             throw new StoreUnavailableException("a member sent an unexpected response");
         } catch (OutcomeUnknownException e) {
             throw new StoreUnavailableException("not done: " + e.getMessage(), e);
-        } catch (RequestRejectedException e) {
-            if (ResponseMapper.isNotUnderstood(ResponseMapper.toResponse(e))) {
-                return null;
-            }
-            throw e;
         }
     }
 

@@ -120,7 +120,7 @@ final class ClientComponents {
                 channels,
                 reads,
                 settings.operationTimeout(),
-                lease == null ? member -> false : lease::canRevalidateAt);
+                lease == null ? member -> false : lease::isGrantor);
         LeasedCacheRegistry leased = lease == null ? null : new LeasedCacheRegistry(lease, joined, memory.nearCaches());
         OwnWriteCacher ownWrites =
                 lease == null || leased == null ? null : new OwnWriteCacher(servers, reads, lease, leased);

@@ -46,8 +46,6 @@ public final class ClientCounters {
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();
         if (request instanceof Request.Read read) {
             remoteReads.add(read.keys().size());
-        } else if (request instanceof Request.ReadUnderLease kept) {
-            remoteReads.add(kept.read().keys().size());
         } else if (request instanceof Request.ConditionalRead read) {
             remoteReads.add(read.wanted());
         }

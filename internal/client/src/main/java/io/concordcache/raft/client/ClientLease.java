@@ -34,11 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** How long to wait before retrying with a member that does not support leases. */
-    private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** How long to wait before retrying after access was denied. */
-    private static final long DENIED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long to wait before retrying after a rejection, as when access is denied. */
+    private static final long REJECTED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** After this many consecutive requests without a lease, reads no longer wait for the next one. */
     private static final int MAX_AWAITED_REFUSALS = 2;
@@ -72,16 +70,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private final AtomicInteger refusals = new AtomicInteger();
 
     private volatile long keepAliveNanos;
-    private volatile Protocol protocol = Protocol.UNKNOWN;
-
-    /** The requests that the grantor understands. */
-    private enum Protocol {
-        UNKNOWN,
-        /** Release 0.3.0 or older. */
-        BASIC,
-        /** Resumable leases and conditional reads. */
-        RESUMABLE
-    }
 
     /** The rest of the client, as its lease needs it. No method blocks. */
     interface Host {
@@ -126,13 +114,8 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         return copies;
     }
 
-    /** Returns whether this member grants the lease, and is known to support conditional reads. */
-    boolean canRevalidateAt(Member member) {
-        return protocol == Protocol.RESUMABLE && isGrantor(member);
-    }
-
-    /** Compares addresses, because the member's id may have been discovered since. */
-    private boolean isGrantor(Member member) {
+    /** Returns whether this member grants the lease. Compares addresses, because the member's id may have been discovered since. */
+    boolean isGrantor(Member member) {
         Member asked = grantor.get();
         return asked != null && asked.address().equals(member.address());
     }
@@ -210,20 +193,10 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     }
 
     private CompletableFuture<Response> request(Member asked, long lease) {
-        Request basic = new Request.Lease(name, lease);
-        if (protocol == Protocol.BASIC) {
-            return host.call(asked, basic, TIMEOUT);
-        }
         long hits = counters.localHits();
-        Request resumable = new Request.ResumableLease(
+        Request request = new Request.ResumableLease(
                 name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)), host.takeHits());
-        return host.call(asked, resumable, TIMEOUT).thenCompose(response -> {
-            boolean isOlder = ResponseMapper.isNotUnderstood(response);
-            if (isGrantor(asked)) {
-                protocol = isOlder ? Protocol.BASIC : Protocol.RESUMABLE;
-            }
-            return isOlder ? host.call(asked, basic, TIMEOUT) : CompletableFuture.completedFuture(response);
-        });
+        return host.call(asked, request, TIMEOUT);
     }
 
     /**
@@ -252,7 +225,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
             return false;
         }
         Member before = grantor.getAndSet(next);
-        protocol = Protocol.RESUMABLE;
         sendRelease(before, copies.replaceLease(since, granted.lease(), nanos, now));
         onLeased(now);
         return true;
@@ -260,7 +232,6 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
 
     /** Stops serving entries under the current lease, and notifies the member that granted it. */
     private void release(@Nullable Member before) {
-        protocol = Protocol.UNKNOWN;
         sendRelease(before, copies.abandonLease());
     }
 
@@ -291,8 +262,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
                 acknowledge(asked, surplus, true);
             }
         } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.REJECTED) {
-            long pause = ResponseMapper.isAccessDenied(response) ? DENIED_NANOS : UNKNOWN_NANOS;
-            copies.granted(ask, new SubLeaseGrant(SubLeaseGrant.NO_LEASE, pause, null), now);
+            copies.granted(ask, new SubLeaseGrant(SubLeaseGrant.NO_LEASE, REJECTED_NANOS, null), now);
         } else {
             copies.failed(ask, now);
             host.failOver(asked);

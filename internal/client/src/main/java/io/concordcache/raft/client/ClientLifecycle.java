@@ -1,17 +1,13 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.link.MemberStreams;
 import io.concordcache.raft.link.RefusedLinkException;
-import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ConcordRelease;
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
-import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +42,6 @@ final class ClientLifecycle {
             introduce();
             servers.refresh(settings.operationTimeout());
             var unused = components.catalog.caches(Set.of()); // waits for a quorum
-            checkServerRelease();
             scheduleMemberRefresh();
             moveToLeader();
             components.log.started(
@@ -56,7 +51,9 @@ final class ClientLifecycle {
                             + servers.current().id());
         } catch (RequestRejectedException e) {
             stop();
-            throw new StartException("cannot use the servers " + settings.servers() + ": " + e.getMessage(), e);
+            String hint =
+                    e.reason() == Reason.NOT_UNDERSTOOD ? "; this client needs servers of release 0.7.0 or newer" : "";
+            throw new StartException("cannot use the servers " + settings.servers() + ": " + e.getMessage() + hint, e);
         } catch (StoreException e) {
             if (settings.startWithoutServers()
                     && !RefusedLinkException.isCauseOf(e)
@@ -71,21 +68,6 @@ final class ClientLifecycle {
                     "no server of " + settings.servers() + " serves the cluster '" + settings.clusterName()
                             + "' within " + settings.operationTimeout().toMillis() + " ms: " + e.getMessage(),
                     e);
-        }
-    }
-
-    /** Fails at the start instead of at the first stream. Servers that understand this probe also serve streams on links. */
-    private void checkServerRelease() {
-        if (MemberStreams.supportsOlderMembers()) {
-            return;
-        }
-        Member asked = servers.current();
-        if (components
-                .channels
-                .call(asked, Request.CachesProbe.of(List.of()), settings.operationTimeout())
-                .handle((response, failure) -> ResponseMapper.isNotUnderstood(response))
-                .join()) {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, MemberStreams.tooOldMessage(asked));
         }
     }
 

@@ -38,7 +38,7 @@ final class LeaderMovePolicy {
         return hasLasted && now >= refusedUntil && now >= movedAt + pauseTicks;
     }
 
-    /** Records that the leader has enough clients, is stopping, or runs an older release. */
+    /** Records that the leader has enough clients, or is stopping. */
     void refused(Member leader) {
         lastLeader = leader;
         refusedUntil = now + REFUSAL_TICKS;

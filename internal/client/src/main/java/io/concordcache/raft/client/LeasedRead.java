@@ -61,11 +61,10 @@ final class LeasedRead {
         return request;
     }
 
-    /** Returns the request for the wanted keys that a member of release 0.3.0 understands. */
+    /** Returns the request for the wanted keys to a member that does not grant the lease. */
     static Request unconditional(Request.ConditionalRead request) {
-        Request.Read read = new Request.Read(
+        return new Request.Read(
                 request.cacheId(), request.keys().subList(0, request.wanted()), ReadLevel.LINEARIZABLE, 0);
-        return request.lease() == SubLeaseGrant.NO_LEASE ? read : new Request.ReadUnderLease(read, request.lease());
     }
 
     /** Updates the near cache. Returns the wanted entries, or null if the response does not determine them. */

@@ -7,7 +7,6 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
@@ -57,12 +56,12 @@ final class OwnWriteCacher {
             Request request,
             Function<Request, CompletableFuture<Response>> call) {
         boolean isReading =
-                lease.wasReadingAt(LeaseClock.nanos() - READING_NANOS) && lease.canRevalidateAt(servers.current());
+                lease.wasReadingAt(LeaseClock.nanos() - READING_NANOS) && lease.isGrantor(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
         if (values.isEmpty()) {
             return call.apply(request);
         }
-        if (request instanceof Request.Forward || !lease.canRevalidateAt(asked)) {
+        if (request instanceof Request.Forward || !lease.isGrantor(asked)) {
             return call.apply(request).thenApply(response -> onResponse(generation, values, List.of(), response));
         }
         List<Request.ConditionalRead> sent = new ArrayList<>();
@@ -73,9 +72,7 @@ final class OwnWriteCacher {
                 0,
                 lease.nearCache().leaseNumber())));
         return call.apply(new Request.AppendAndRead(entry, sent))
-                .thenCompose(response -> ResponseMapper.isNotUnderstood(response)
-                        ? call.apply(request) // an older member has taken over the address
-                        : CompletableFuture.completedFuture(onResponse(generation, values, sent, response)));
+                .thenApply(response -> onResponse(generation, values, sent, response));
     }
 
     private Map<LeasedCache, List<Written>> admitted(List<Command> commands) {

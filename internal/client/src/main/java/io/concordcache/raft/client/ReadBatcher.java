@@ -43,7 +43,7 @@ final class ReadBatcher {
         }
     }
 
-    private final Predicate<Member> canRevalidateAt;
+    private final Predicate<Member> isGrantor;
     private final ServerPool servers;
     private final MemberChannels channels;
     private final RemoteReader reads;
@@ -54,14 +54,14 @@ final class ReadBatcher {
     private final Queue<PendingRead> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    /** @param canRevalidateAt whether a member supports conditional reads */
+    /** @param isGrantor whether a member grants this client's lease */
     ReadBatcher(
             ServerPool servers,
             MemberChannels channels,
             RemoteReader reads,
             Duration operationTimeout,
-            Predicate<Member> canRevalidateAt) {
-        this.canRevalidateAt = canRevalidateAt;
+            Predicate<Member> isGrantor) {
+        this.isGrantor = isGrantor;
         this.operationTimeout = operationTimeout;
         // A member without a quorum responds late, and a timeout closes the connection, failing all other calls on it.
         this.batchTimeout = operationTimeout.dividedBy(2);
@@ -185,7 +185,7 @@ final class ReadBatcher {
         long generation = servers.logGeneration();
         Member asked = servers.current();
         try {
-            return channels.call(asked, canRevalidateAt.test(asked) ? read : LeasedRead.unconditional(read), timeout)
+            return channels.call(asked, isGrantor.test(asked) ? read : LeasedRead.unconditional(read), timeout)
                     .<@Nullable ReadResult>handle((response, failure) -> {
                         if (failure != null) {
                             servers.failOver(asked);

@@ -6,7 +6,6 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -22,18 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class RemoteCatalog {
     private static final long CACHES_PROBE_MILLIS = 500;
 
-    /** After this time a server may have been upgraded. */
-    private static final long OLDER_SERVER_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final ServerPool servers;
     private final MemberChannels channels;
     private final RemoteReader reads;
     private final ChangeFeeds feeds;
     private final Duration operationTimeout;
-    private volatile long olderUntilNanos = System.nanoTime();
-
-    /** The last listing, if the server could not select caches; otherwise null. */
-    private volatile @Nullable List<CacheInfo> allOfOlderServer;
 
     RemoteCatalog(
             ServerPool servers,
@@ -57,9 +49,7 @@ final class RemoteCatalog {
     }
 
     List<CacheInfo> caches(Set<String> names) {
-        return inForce(listAtLeast(new Request.SomeCaches(List.copyOf(names), List.of()))).stream()
-                .filter(cache -> names.contains(cache.definition().name()))
-                .toList();
+        return inForce(list(new Request.SomeCaches(List.copyOf(names), List.of())));
     }
 
     @Nullable
@@ -68,34 +58,10 @@ final class RemoteCatalog {
     }
 
     long size(long cacheId) {
-        return listAtLeast(new Request.SomeCaches(List.of(), List.of(cacheId))).stream()
-                .filter(cache -> cache.info().id() == cacheId)
+        return list(new Request.SomeCaches(List.of(), List.of(cacheId))).stream()
                 .mapToLong(Response.SizedCache::size)
                 .findFirst()
                 .orElse(0);
-    }
-
-    /** A server of release 0.6.0 or older can only list all caches. */
-    private List<Response.SizedCache> listAtLeast(Request.SomeCaches some) {
-        if (!hasOlderServer()) {
-            try {
-                List<Response.SizedCache> found = list(some);
-                allOfOlderServer = null;
-                return found;
-            } catch (RequestRejectedException e) {
-                if (e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD) {
-                    throw e;
-                }
-                olderUntilNanos = System.nanoTime() + OLDER_SERVER_NANOS;
-            }
-        }
-        List<Response.SizedCache> all = list(new Request.Caches());
-        allOfOlderServer = inForce(all);
-        return all;
-    }
-
-    private boolean hasOlderServer() {
-        return System.nanoTime() - olderUntilNanos < 0;
     }
 
     private List<Response.SizedCache> list(Request request) {
@@ -123,10 +89,7 @@ final class RemoteCatalog {
     }
 
     boolean hasSameDefinitions(List<CacheInfo> listed) {
-        List<CacheInfo> all = allOfOlderServer;
-        return all == null
-                ? isConfirmed(Request.SomeCachesProbe.of(listed))
-                : Set.copyOf(all).containsAll(listed) && hasSameCaches(all);
+        return isConfirmed(Request.SomeCachesProbe.of(listed));
     }
 
     /** A listing also tells the end of the log, by which a feed detects that it has stalled. So only passive feeds allow a probe instead. */
@@ -145,17 +108,10 @@ final class RemoteCatalog {
     }
 
     CacheDefinition serverDefinition(String name) {
-        try {
-            Response answer =
-                    servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout);
-            if (answer instanceof Response.ServerDefinition server) {
-                return server.definition();
-            }
-        } catch (RequestRejectedException e) {
-            if (e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD) {
-                throw e;
-            }
+        if (servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout)
+                instanceof Response.ServerDefinition server) {
+            return server.definition();
         }
-        return CacheDefinition.named(name); // the server runs 0.2.0
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
     }
 }

@@ -133,8 +133,6 @@ final class RemoteReader {
     ReadResult resultOf(long generation, @Nullable Response response) {
         if (response instanceof Response.ConditionalEntries found && recordRead(generation, found.entries())) {
             return new ReadResult(found.entries().entries(), found.cacheable(), true);
-        } else if (response instanceof Response.LeasedEntries found && recordRead(generation, found.entries())) {
-            return new ReadResult(found.entries().entries(), found.cacheable(), false);
         } else if (response instanceof Response.Entries found && recordRead(generation, found)) {
             return new ReadResult(
                     found.entries(), Collections.nCopies(found.entries().size(), false), false);

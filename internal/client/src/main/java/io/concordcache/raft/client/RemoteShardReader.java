@@ -1,7 +1,6 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.store.ReadLevel;
@@ -16,7 +15,6 @@ final class RemoteShardReader {
     private final ServerPool servers;
     private final RemoteReader reads;
     private final Duration operationTimeout;
-    private final ShardStateReader shardStates = new ShardStateReader();
 
     RemoteShardReader(ServerPool servers, RemoteReader reads, Duration operationTimeout) {
         this.servers = servers;
@@ -33,20 +31,25 @@ final class RemoteShardReader {
         long generation = servers.logGeneration();
         long seen = reads.seenIndex();
         Response.Shard shard =
-                shardStates.read(request -> servers.send(request, timeout, ServerPool.attemptTimeout(timeout), check));
+                asShard(servers.send(new Request.Shard(), timeout, ServerPool.attemptTimeout(timeout), check));
         if (shard.index() < seen) {
             servers.log().onRollback(generation);
         }
         return shard;
     }
 
+    static Response.Shard asShard(Response response) {
+        if (response instanceof Response.Shard shard) {
+            return shard;
+        }
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
+    }
+
     private void recordShard(Response.Shard shard) {
         // A session read must not see this shard before it had the slots that the caller now routes to it.
         reads.recordIndex(shard.index());
         reads.clock().observed(shard.state().nowMillis());
-        if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
-            reads.recordLoadStamp(shard.state().stamp());
-        }
+        reads.recordLoadStamp(shard.state().stamp());
     }
 
     @Nullable

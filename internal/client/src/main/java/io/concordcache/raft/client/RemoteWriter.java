@@ -1,6 +1,5 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
@@ -73,12 +72,6 @@ final class RemoteWriter {
                 .handle((response, failure) -> {
                     if (failure != null) {
                         servers.onAppendFailure(asked);
-                    }
-                    if (isForwarded && response instanceof Response.NotLeader not && not.leader() != null) {
-                        throw new GroupCommit.NotAppendedException(
-                                "the leader cannot be reached, and " + asked
-                                        + " runs an older release that does not forward writes; upgrade it, or connect to the leader",
-                                null);
                     }
                     return ResponseMapper.toAppendResult(response, failure);
                 })

@@ -178,10 +178,7 @@ final class ServerPool {
             reachable.clear();
             reachable.put(asked.address(), true);
         }
-        Response.Details details = here.details();
-        if (details != null) {
-            onLoadStamp.accept(details.loadStamp());
-        }
+        onLoadStamp.accept(here.details().loadStamp());
         confirmedAt = now;
         advertised = here.all();
         chooseAddresses(asked);
@@ -254,7 +251,7 @@ final class ServerPool {
         return send(member, new Request.Probe(null));
     }
 
-    /** A plain probe follows if the member rejects a report, as releases up to 0.3.0 do. */
+    /** A plain probe follows if the member rejects a report, as for a cache that the client may not read. */
     private CompletableFuture<Response> send(Member member, Request probe) {
         CompletableFuture<Response> answer = channels.callWhenConnected(member, probe, PROBE_TIMEOUT);
         if (probe instanceof Request.ReportingProbe) {
@@ -438,9 +435,6 @@ final class ServerPool {
 
     /** Processes the response to a forwarded entry, which does not identify the leader. */
     void onForwardResponse(Member asked, Response response) {
-        if (indirect && response instanceof Response.NotLeader) {
-            channels.reconnect(asked); // a 0.2.0 member; the load balancer may have another that forwards
-        }
         if (response instanceof Response.NotLeader
                 || ResponseMapper.toException(response) instanceof StoreUnavailableException) {
             failOver(asked);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param onPush receives a member's unsolicited messages; must not block
  * @param onDisconnect is called when a link for calls has closed; must not block
  */
-public record LinkContext(
+record LinkContext(
         String cluster,
         LinkCompression compression,
         @Nullable Tls tls,
@@ -44,7 +44,7 @@ public record LinkContext(
     }
 
     /** Throws {@link IllegalStateException} if the node's connections have been closed. */
-    public void checkOpen() {
+    void checkOpen() {
         if (isClosed.getAsBoolean()) {
             throw new IllegalStateException("the connections are closed");
         }

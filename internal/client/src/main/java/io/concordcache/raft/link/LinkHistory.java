@@ -16,7 +16,7 @@ public final class LinkHistory {
         /**
          * A member has served a read or write at an index.
          *
-         * @param history null from a member of release 0.4.0 or older
+         * @param history null until the member has pushed one
          */
         void onServed(Response.@Nullable History history, long index);
     }
@@ -53,8 +53,6 @@ public final class LinkHistory {
             return both.appended().index();
         } else if (response instanceof Response.Entries entries) {
             return entries.upTo();
-        } else if (response instanceof Response.LeasedEntries leased) {
-            return leased.entries().upTo();
         } else if (response instanceof Response.ConditionalEntries conditional) {
             return conditional.entries().upTo();
         } else if (response instanceof Response.CacheList list) {

@@ -1,7 +1,5 @@
 package io.concordcache.raft.link;
 
-import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -13,7 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,39 +38,28 @@ final class LinkStream implements ResponseStream {
     private final Executor executor;
     private final Consumer<Response> next;
     private final Consumer<@Nullable Throwable> ended;
-    private final Function<Response.Failed, ResponseStream> fallback;
-    /** The fragments of the incoming response. Confined to the reader thread, as is the next field. */
+    /** The fragments of the incoming response. Confined to the reader thread. */
     private @Nullable ByteBuffer partial;
 
-    private boolean hasResponded;
     /** The delivered bytes that have not been returned as credit. Confined to the delivering thread. */
     private long consumedBytes;
 
     // Guarded by this.
     private final Queue<Message> buffered = new ArrayDeque<>();
     private int demand;
-    /** Whether the member has ended the stream, or another transport is taking it over. */
-    private boolean isDetached;
 
+    /** Whether the member has ended the stream. */
     private boolean isComplete;
+
     private @Nullable Throwable failure;
-    /** Whether a thread has the right to run callbacks. It is never given up after the last one, or to a replacement. */
+    /** Whether a thread has the right to run callbacks. It is never given up after the last one. */
     private boolean isDelivering;
 
-    private volatile @Nullable ResponseStream replacement;
-
-    /** @param fallback opens the stream with the same callbacks on another transport, or throws a {@link StoreException} */
-    LinkStream(
-            Channel channel,
-            Executor executor,
-            Consumer<Response> next,
-            Consumer<@Nullable Throwable> ended,
-            Function<Response.Failed, ResponseStream> fallback) {
+    LinkStream(Channel channel, Executor executor, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
         this.channel = channel;
         this.executor = executor;
         this.next = next;
         this.ended = ended;
-        this.fallback = fallback;
     }
 
     void start(Request.OpenStream request) {
@@ -91,12 +77,9 @@ final class LinkStream implements ResponseStream {
         }
         if (response instanceof Response.Fragment fragment) {
             append(fragment);
-        } else if (!hasResponded && response instanceof Response.Failed failed && PeerDialect.mayBeMisread(failed)) {
-            fallBack(failed);
         } else {
             accept(response, bytes);
         }
-        hasResponded = true;
     }
 
     private void append(Response.Fragment fragment) {
@@ -120,7 +103,6 @@ final class LinkStream implements ResponseStream {
                 buffered.add(new Message(response, bytes));
             }
             isComplete = isLast;
-            isDetached = isLast;
         }
         if (isLast) {
             channel.release();
@@ -130,47 +112,10 @@ final class LinkStream implements ResponseStream {
         }
     }
 
-    private void fallBack(Response.Failed rejection) {
-        synchronized (this) {
-            if (failure != null) {
-                return;
-            }
-            isDetached = true;
-            isDelivering = true;
-        }
-        channel.release();
-        try {
-            replaceWith(fallback.apply(rejection));
-        } catch (RuntimeException | LinkageError e) {
-            accept(
-                    ResponseMapper.toResponse(
-                            e instanceof StoreException known
-                                    ? known
-                                    : new StoreUnavailableException("cannot open a gRPC stream: " + e)),
-                    0);
-            deliver();
-        }
-    }
-
-    private void replaceWith(ResponseStream other) {
-        int requested;
-        boolean isCancelled;
-        synchronized (this) {
-            replacement = other;
-            requested = demand;
-            isCancelled = failure != null;
-        }
-        if (isCancelled) {
-            other.close();
-        } else if (requested > 0) {
-            other.request(requested);
-        }
-    }
-
     /** Fails the stream, unless all its responses have arrived. Runs the callback on this thread. */
     void disconnected(Exception cause) {
         synchronized (this) {
-            if (isDetached || failure != null) {
+            if (isComplete || failure != null) {
                 return;
             }
             failure = cause;
@@ -226,45 +171,28 @@ final class LinkStream implements ResponseStream {
 
     @Override
     public void request(int count) {
-        ResponseStream other;
         synchronized (this) {
-            other = replacement;
-            if (other == null) {
-                demand += count;
-            }
+            demand += count;
         }
-        if (other != null) {
-            other.request(count);
-        } else if (claimDelivery()) {
+        if (claimDelivery()) {
             executor.execute(this::deliver);
         }
     }
 
     @Override
     public void requestProgress(Request.Progress request) {
-        ResponseStream other = replacement;
-        if (other != null) {
-            other.requestProgress(request);
-        } else {
-            channel.send(request);
-        }
+        channel.send(request);
     }
 
     @Override
     public Object connection() {
-        ResponseStream other = replacement;
-        return other != null ? other.connection() : channel.connection();
+        return channel.connection();
     }
 
     @Override
     public void abandon() {
-        ResponseStream other = replacement;
-        if (other != null) {
-            other.abandon();
-        } else {
-            close();
-            channel.checkResponsive();
-        }
+        close();
+        channel.checkResponsive();
     }
 
     @Override
@@ -273,7 +201,6 @@ final class LinkStream implements ResponseStream {
     }
 
     private void cancel(Throwable cause) {
-        ResponseStream other;
         boolean isOpen;
         synchronized (this) {
             if (failure != null) {
@@ -281,12 +208,9 @@ final class LinkStream implements ResponseStream {
             }
             failure = cause;
             buffered.clear();
-            other = replacement;
-            isOpen = !isDetached;
+            isOpen = !isComplete;
         }
-        if (other != null) {
-            other.close();
-        } else if (isOpen) {
+        if (isOpen) {
             channel.send(new Request.CancelStream());
             channel.release();
         }

@@ -167,7 +167,6 @@ public final class MemberChannels implements AutoCloseable {
                 || request instanceof Request.AbsenceCause
                 || request instanceof Request.Watch
                 || request instanceof Request.ReadChanges
-                || request instanceof Request.Lease
                 || request instanceof Request.ResumableLease
                 || (request instanceof Request.ConditionalRead read && read.wanted() == 0)
                 || request instanceof Request.InvalidationAck);

@@ -13,10 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -28,8 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multiplexes the calls to one member over one {@link Link}: connects on demand, enforces timeouts, and falls back
- * to the encodings of older releases. Thread-safe.
+ * Multiplexes the calls to one member over one {@link Link}: connects on demand, and enforces timeouts. Thread-safe.
  */
 final class MemberConnection {
     /** An upper bound for the trace context that wraps a request. */
@@ -39,11 +35,6 @@ final class MemberConnection {
 
     /** A log entry's timeout is extended in steps of this length, each after a response to a probe. */
     private static final Duration EXTENSION = Duration.ofSeconds(1);
-
-    /** The frame ids of the probes for the {@link PeerDialect}. */
-    private static final long ENVELOPED_PROBE = Long.MAX_VALUE;
-
-    private static final long PLAIN_PROBE = Long.MAX_VALUE - 1;
 
     private final LinkContext context;
     private final Member member;
@@ -57,11 +48,6 @@ final class MemberConnection {
 
     /** The last link that went through the home shard. */
     private volatile @Nullable Link relayed;
-    /** Whether the member runs an older release that does not understand all current requests. */
-    private volatile boolean older;
-
-    /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
-    private volatile boolean readsNoEnvelope;
 
     /** @param introduction supplies the request that describes a client; null for another caller */
     MemberConnection(
@@ -101,7 +87,11 @@ final class MemberConnection {
                     "the request has " + bytes + " bytes; the limit is " + (Link.MAX_MESSAGE_BYTES - TRACE_BYTES)
                             + ": request fewer keys at a time");
         }
-        Call call = new Call(ids.incrementAndGet(), request, encoded, trace, waitsForConnection);
+        Call call = new Call(
+                ids.incrementAndGet(),
+                request,
+                trace == null ? encoded : RequestCodec.traced(encoded, trace),
+                waitsForConnection);
         if (context.isClosed().getAsBoolean()) {
             call.completeExceptionally(new IllegalStateException("the connections are closed"));
             return call;
@@ -149,7 +139,7 @@ final class MemberConnection {
             connect();
         } else if (call.via.compareAndSet(null, to)) {
             try {
-                if (!to.send(Link.Kind.CALL, call.id, bytes(call))) {
+                if (!to.send(Link.Kind.CALL, call.id, call.encoded)) {
                     call.via.set(null);
                     connect();
                 }
@@ -157,22 +147,6 @@ final class MemberConnection {
                 call.completeExceptionally(new IllegalStateException(member + " may not have received the request", e));
             }
         }
-    }
-
-    private ByteBuffer bytes(Call call) {
-        Request plain = call.request.legacyForm();
-        boolean toOlder = older; // read once: it may change concurrently
-        call.isPlain = toOlder || (call.trace == null && plain == null);
-        call.hasEnvelope = !toOlder && !readsNoEnvelope;
-        if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
-            call.isPlain = true; // such a member cannot forward, but it may be the leader
-            return RequestCodec.encode(context.cluster(), forward.append());
-        }
-        if (toOlder) {
-            return RequestCodec.encode(context.cluster(), plain == null ? call.request : plain);
-        }
-        ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(context.cluster(), call.request);
-        return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
     }
 
     /** Probes the member one step before the timeout, so that an unresponsive one is detected no later for it. */
@@ -251,10 +225,8 @@ final class MemberConnection {
             Link made = context.connect(member, home, "concord-answers", receiver);
             relayed = home == null ? null : made;
             receiver.source = made;
-            older = false; // it may have been upgraded
-            readsNoEnvelope = false;
             context.authenticate(made);
-            if (historyListener != null) { // no call has the id 0, so an older member's rejection is ignored
+            if (historyListener != null) { // no call has the id 0, so the response is ignored
                 var unused = made.send(
                         Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
             }
@@ -291,10 +263,6 @@ final class MemberConnection {
         private volatile @Nullable Link source;
         private volatile boolean hasResponded;
 
-        // Confined to the reader thread. Rejections wait until the dialect is known.
-        private final Map<Long, Response> probeResponses = new HashMap<>();
-        private final Map<Call, Response> rejections = new LinkedHashMap<>();
-        private @Nullable PeerDialect dialect;
         private final @Nullable LinkHistory history = historyListener == null ? null : new LinkHistory(historyListener);
 
         @Override
@@ -306,10 +274,6 @@ final class MemberConnection {
                 pushed(body);
                 return;
             }
-            if (id == ENVELOPED_PROBE || id == PLAIN_PROBE) {
-                probed(id, kind == Link.Kind.ANSWER ? ResponseCodec.decode(body) : new Response.Done());
-                return;
-            }
             Call call = calls.get(id);
             if (call == null) {
                 return; // the call has already completed or timed out
@@ -319,7 +283,11 @@ final class MemberConnection {
                         new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
             } else if (kind == Link.Kind.ANSWER) {
                 try {
-                    answered(call, ResponseCodec.decode(body));
+                    Response response = ResponseCodec.decode(body);
+                    if (history != null) {
+                        history.onResponse(call.request, response);
+                    }
+                    call.complete(response);
                 } catch (CorruptDataException e) {
                     call.completeExceptionally(e);
                 }
@@ -339,62 +307,6 @@ final class MemberConnection {
                 throw new IOException(
                         "cannot decode a pushed message", e); // continuing could serve invalidated entries
             }
-        }
-
-        private void answered(Call call, Response response) throws IOException {
-            if (!PeerDialect.mayBeMisread(response)) {
-                if (call.hasEnvelope && dialect == null) {
-                    dialect = PeerDialect.READS_ENVELOPES;
-                }
-                if (history != null) {
-                    history.onResponse(call.request, response);
-                }
-                call.complete(response);
-            } else if (dialect != null) {
-                rejected(call, dialect.translate(response));
-            } else {
-                if (rejections.isEmpty()) {
-                    probe(ENVELOPED_PROBE, new Envelope(context.clusterId().get(), ""));
-                    probe(PLAIN_PROBE, null);
-                }
-                rejections.put(call, response);
-            }
-        }
-
-        private void probe(long id, @Nullable Envelope envelope) throws IOException {
-            var unused = Objects.requireNonNull(source)
-                    .send(
-                            Link.Kind.CALL,
-                            id,
-                            RequestCodec.encode(context.cluster(), envelope, new Request.Probe(null)));
-        }
-
-        private void probed(long id, Response response) {
-            probeResponses.put(id, response);
-            Response toEnveloped = probeResponses.get(ENVELOPED_PROBE);
-            Response toPlain = probeResponses.get(PLAIN_PROBE);
-            if (toEnveloped != null && toPlain != null) {
-                PeerDialect found = PeerDialect.of(toEnveloped, toPlain);
-                dialect = found;
-                rejections.forEach((call, rejection) -> rejected(call, found.translate(rejection)));
-                rejections.clear();
-            }
-        }
-
-        private void rejected(Call call, Response response) {
-            if (call.isDone()) {
-                return;
-            }
-            if (call.hasEnvelope && dialect != PeerDialect.READS_ENVELOPES) {
-                readsNoEnvelope = true;
-            } else if (!call.hasEnvelope && !call.isPlain && ResponseMapper.isNotUnderstood(response)) {
-                older = true;
-            } else {
-                call.complete(response);
-                return;
-            }
-            call.via.set(null); // the request was not executed, so it may be resent
-            send(call);
         }
 
         @Override
@@ -440,12 +352,6 @@ final class MemberConnection {
         private final long beganNanos = System.nanoTime();
         private final Request request;
         private final ByteBuffer encoded;
-        /** The trace context, or null. */
-        private final @Nullable String trace;
-        /** Whether members of older releases understand the encoding that was last sent. */
-        private volatile boolean isPlain;
-
-        private volatile boolean hasEnvelope;
 
         /** Whether its timeout is extended while the leader responds. */
         private volatile boolean isExtensible;
@@ -455,11 +361,10 @@ final class MemberConnection {
         /** The link that it was sent on; null if it has not been sent. */
         private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
 
-        Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean waitsForConnection) {
+        Call(long id, Request request, ByteBuffer encoded, boolean waitsForConnection) {
             this.id = id;
             this.request = request;
             this.encoded = encoded;
-            this.trace = trace;
             this.waitsForConnection = waitsForConnection;
         }
     }

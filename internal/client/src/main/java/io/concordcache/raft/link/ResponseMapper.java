@@ -40,10 +40,7 @@ public final class ResponseMapper {
         throw new IllegalStateException("unexpected response from the leader: " + response);
     }
 
-    /**
-     * Returns the exception for a response, or null if it is not a failure. A member that is shutting down, which 0.1.0
-     * reports as a rejection, counts as unavailable, because others may respond.
-     */
+    /** Returns the exception for a response, or null if it is not a failure. */
     public static @Nullable StoreException toException(Response response) {
         if (!(response instanceof Response.Failed failed)) {
             return null;
@@ -51,12 +48,7 @@ public final class ResponseMapper {
         return switch (failed.kind()) {
             case UNAVAILABLE -> new StoreUnavailableException(failed.message());
             case OUTCOME_UNKNOWN -> new OutcomeUnknownException(failed.message());
-            case REJECTED -> {
-                RequestRejectedException.Reason reason = reason(failed.reason());
-                yield reason == RequestRejectedException.Reason.STORE_CLOSED
-                        ? new StoreUnavailableException("the contacted member is shutting down")
-                        : new RequestRejectedException(reason, failed.message());
-            }
+            case REJECTED -> new RequestRejectedException(reason(failed.reason()), failed.message());
         };
     }
 
@@ -81,12 +73,6 @@ public final class ResponseMapper {
                         : Response.Failed.Kind.UNAVAILABLE,
                 "",
                 String.valueOf(failure.getMessage()));
-    }
-
-    /** Whether the peer does not know the request. */
-    public static boolean isNotUnderstood(@Nullable Response response) {
-        return response instanceof Response.Failed failed
-                && failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name());
     }
 
     /** Whether the peer has rejected the caller's credentials or roles, which may change at any time. */

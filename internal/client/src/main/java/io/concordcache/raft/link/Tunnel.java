@@ -54,10 +54,7 @@ final class Tunnel implements Closeable {
             }
             Response response = call(new Request.Relay(target.address()));
             if (response instanceof Response.Failed failed) {
-                throw new IOException(
-                        ResponseMapper.isNotUnderstood(failed)
-                                ? "that needs release 0.4.0 or newer"
-                                : failed.message());
+                throw new IOException(failed.message());
             }
         } catch (IOException e) {
             throw new IOException("the home server " + home.address() + " does not relay: " + e.getMessage(), e);

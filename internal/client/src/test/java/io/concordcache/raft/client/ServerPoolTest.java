@@ -22,7 +22,16 @@ class ServerPoolTest {
     private static Response.ProbeResult here(long configurationIndex, String... ids) {
         List<Member> members = members(ids);
         return new Response.ProbeResult(
-                MemberStatus.unreachable(members.get(0), ""), 1, 0, true, configurationIndex, members, null, members);
+                MemberStatus.unreachable(members.get(0), ""),
+                1,
+                0,
+                true,
+                configurationIndex,
+                members,
+                null,
+                members,
+                List.of(),
+                new Response.Details(ClusterId.NONE, 0));
     }
 
     private static Response.ProbeResult cluster(long id, int... ports) {

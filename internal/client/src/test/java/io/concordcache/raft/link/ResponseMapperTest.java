@@ -8,7 +8,6 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Response;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ResponseMapperTest {
@@ -19,15 +18,11 @@ class ResponseMapperTest {
     /** Otherwise a client's callers would conclude that their own store is closed. */
     @Test
     void aClosingMemberIsUnavailable() {
-        Response ofAnOlderMember =
-                new Response.Failed(Response.Failed.Kind.REJECTED, Reason.STORE_CLOSED.name(), "the store is closed");
-        for (Response answer : List.of(rejected(Reason.STORE_CLOSED), ofAnOlderMember)) {
-            assertThat(ResponseMapper.toException(answer)).isInstanceOf(StoreUnavailableException.class);
-            assertThatThrownBy(() -> ResponseMapper.toAppendResult(answer, null))
-                    .isInstanceOf(GroupCommit.NotAppendedException.class);
-        }
-        assertThat(rejected(Reason.STORE_CLOSED))
-                .isEqualTo(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", "words"));
+        Response answer = rejected(Reason.STORE_CLOSED);
+        assertThat(ResponseMapper.toException(answer)).isInstanceOf(StoreUnavailableException.class);
+        assertThatThrownBy(() -> ResponseMapper.toAppendResult(answer, null))
+                .isInstanceOf(GroupCommit.NotAppendedException.class);
+        assertThat(answer).isEqualTo(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", "words"));
     }
 
     @Test

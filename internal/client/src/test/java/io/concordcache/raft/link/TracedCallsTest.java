@@ -2,9 +2,7 @@ package io.concordcache.raft.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.wire.Request;
@@ -30,10 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Traced calls to members with and without support for tracing. */
+/** Which calls carry a trace context. */
 @Timeout(60)
 class TracedCallsTest {
     private static final String CONTEXT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -42,7 +38,6 @@ class TracedCallsTest {
     private final Traces traces = Traces.none();
     private final MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, traces);
     private final Told told = new Told();
-    private Reason refusal = Reason.NOT_UNDERSTOOD;
     private ServerSocket listener;
     private Peer peer;
 
@@ -140,12 +135,10 @@ class TracedCallsTest {
 
     /** The other end of a connection. */
     private final class Peer {
-        private final boolean knowsTraces;
         private final List<String> came = new CopyOnWriteArrayList<>();
         private volatile @Nullable Link link;
 
-        Peer(boolean knowsTraces) {
-            this.knowsTraces = knowsTraces;
+        Peer() {
             Thread thread = new Thread(() -> {
                 try {
                     Socket socket = listener.accept();
@@ -167,24 +160,10 @@ class TracedCallsTest {
                 this.to = to;
             }
 
-            /** Behaves as a member: one without tracing mistakes the trace marker for a version. */
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-                boolean isNewer = body.get(body.position()) != RequestCodec.VERSION
-                        || (RequestCodec.decode(body.duplicate()).request() instanceof Request.Append append
-                                && append.wantsTerm());
-                came.add(
-                        isNewer && !knowsTraces
-                                ? "not understood"
-                                : String.valueOf(
-                                        RequestCodec.decode(body.duplicate()).trace()));
-                Response answer = isNewer && !knowsTraces
-                        ? new Response.Failed(
-                                Response.Failed.Kind.REJECTED,
-                                refusal.name(),
-                                "not understood: a request of protocol version 128")
-                        : new Response.Done();
-                assertThat(to.send(Link.Kind.ANSWER, id, ResponseCodec.encode(answer)))
+                came.add(String.valueOf(RequestCodec.decode(body).trace()));
+                assertThat(to.send(Link.Kind.ANSWER, id, ResponseCodec.encode(new Response.Done())))
                         .isTrue();
             }
 
@@ -199,36 +178,17 @@ class TracedCallsTest {
     }
 
     @Test
-    void aMemberWithTracingReceivesTheTraceContext() throws Exception {
-        peer = new Peer(true);
+    void aMemberReceivesTheTraceContext() throws Exception {
+        peer = new Peer();
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly(CONTEXT);
         assertThat(told.requests).containsExactly("caches");
         told.assertEnded("done");
     }
 
-    /** The envelope is dropped first, then the trace. Members of 0.1.0 give the second reason. */
-    @ParameterizedTest
-    @EnumSource(names = {"NOT_UNDERSTOOD", "NO_CLUSTER"})
-    void fallsBackToUntracedCallsForAnOlderMember(Reason reason) throws Exception {
-        refusal = reason;
-        peer = new Peer(false);
-        assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
-        assertThat(ask(new Request.Status())).isInstanceOf(Response.Done.class);
-        assertThat(peer.came)
-                .containsExactly(
-                        "not understood", // the envelope
-                        "not understood", // the two probes for the dialect
-                        "null",
-                        "not understood",
-                        "null",
-                        "null");
-        told.assertEnded("done", "done");
-    }
-
     @Test
     void sharedRequestsBelongToNoTrace() throws Exception {
-        peer = new Peer(true);
+        peer = new Peer();
         assertThat(ask(new Request.Position("a"))).isInstanceOf(Response.Done.class);
         assertThat(ask(new Request.Fence())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly("null", "null");
@@ -236,26 +196,9 @@ class TracedCallsTest {
     }
 
     @Test
-    void retriesWithoutTheTermForAnOlderMember() throws Exception {
-        traces.set(null);
-        peer = new Peer(false);
-        Request append = new Request.Append(LogEntry.registration(0), "a", true);
-        assertThat(ask(append)).isInstanceOf(Response.Done.class);
-        assertThat(ask(append)).isInstanceOf(Response.Done.class);
-        assertThat(peer.came)
-                .containsExactly(
-                        "not understood", // the envelope
-                        "not understood", // the two probes for the dialect
-                        "null",
-                        "not understood",
-                        "null",
-                        "null");
-    }
-
-    @Test
     void withoutTracingNothingIsAdded() throws Exception {
         traces.set(null);
-        peer = new Peer(true);
+        peer = new Peer();
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly("null");
     }

@@ -34,7 +34,7 @@ public record Change(
         /** An entry left with its hash slot, or its slot was cleared. Not published to listeners. */
         DETACHED,
         /**
-         * A partition has given up slots; the key is their {@link SlotSet}, or empty in release 0.3.0. Only a router sees this and the
+         * A partition has given up slots; the key is their {@link SlotSet}. Only a router sees this and the
          * following kinds.
          */
         SLOTS_RELEASED,

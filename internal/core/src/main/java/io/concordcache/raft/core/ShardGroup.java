@@ -11,7 +11,7 @@ import java.util.List;
  * @param voters their advertised addresses, sorted
  */
 public record ShardGroup(long id, long recoveries, int durability, List<String> voters) {
-    /** The group of a member that does not describe it, as in release 0.3.0. */
+    /** The group of a member that does not describe it. */
     public static final ShardGroup UNKNOWN = new ShardGroup(0, 0, 1, List.of());
 
     public ShardGroup {

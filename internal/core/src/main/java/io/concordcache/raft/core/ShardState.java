@@ -24,7 +24,7 @@ public record ShardState(
         partitions = List.copyOf(partitions);
     }
 
-    /** Creates a state as release 0.3.0 reports it. */
+    /** Creates a state without details. */
     public ShardState(
             ShardIdentity identity,
             List<PartitionState> partitions,
@@ -36,7 +36,7 @@ public record ShardState(
     }
 
     /**
-     * What release 0.3.0 does not report.
+     * What the recovery of shards needs to know.
      *
      * @param suspension see {@link ShardRecoveryState}
      * @param clockLeadMillis how far the group's clock, which never goes back, is ahead of the member's system clock

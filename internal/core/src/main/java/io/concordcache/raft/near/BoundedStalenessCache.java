@@ -173,7 +173,7 @@ public final class BoundedStalenessCache implements ChangeListener {
     public void changed(Change change) {
         switch (change.kind()) {
             case CLEARED, DESTROYED, SLOTS_CLEARED -> clear();
-            case SLOTS_RELEASED -> release(change.key().length() == 0 ? SlotSet.ALL : SlotSet.of(change.key()));
+            case SLOTS_RELEASED -> release(SlotSet.of(change.key()));
             case SLOTS_ACTIVATED -> {} // misses are not cached
             case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED, ATTACHED, DETACHED -> {
                 changes.incrementAndGet(stripe(change.key()));

@@ -139,7 +139,7 @@ public interface CacheStore extends AutoCloseable {
 
     /**
      * Returns the definition that a server's settings give the named cache, which need not exist. The
-     * {@linkplain CacheProperty#origin origins} show which values the settings specify: none for an embedded or 0.2.0
+     * {@linkplain CacheProperty#origin origins} show which values the settings specify: none for an embedded
      * member. Blocks on a client.
      *
      * @param name not null and not empty

@@ -43,7 +43,7 @@ public interface ChangeListener {
 
     /**
      * Returns the kinds of change that the listener needs, by default all; queried once, on subscription. Other changes
-     * cost a client no message, but the listener must tolerate them: a server of 0.3.0 sends all.
+     * cost a client no message, but the listener must tolerate them.
      */
     default Set<Change.Kind> kinds() {
         return EnumSet.allOf(Change.Kind.class);

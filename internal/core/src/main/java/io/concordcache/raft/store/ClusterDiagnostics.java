@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Combines the members' diagnostics for the status command and the console. Internal to Concord.
  *
- * @param members by member name; lacks those that did not respond or run release 0.6.0 or older
+ * @param members by member name; lacks those that did not respond
  * @param unlisted the names of the members that have reported their status, but no diagnostics
  */
 public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<String> unlisted, long nowMillis) {
@@ -24,7 +24,7 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<St
     private static final long SLOW_ACKNOWLEDGEMENT_MILLIS = 100;
 
     /**
-     * A client with all its connections. One of release 0.6.0 or older appears once for each connection.
+     * A client with all its connections. One that has not introduced itself appears once for each connection.
      *
      * @param address that of one connection; null unless the caller has the access role {@code admin}
      * @param release null if unknown

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the highest known Raft term
  * @param members all members, including those being added, sorted by id
  * @param id unique to one bootstrap of the cluster, as known to the responding member; null for a single node, for a
- *     member that has no cluster yet, and until all members have been upgraded from release 0.2.0
+ *     member that has no cluster yet, and until all members have started on directories of release 0.2.0
  * @param featureLevel the {@link FeatureLevel} that the responding member has applied
  */
 public record ClusterStatus(
@@ -76,12 +76,6 @@ public record ClusterStatus(
         return null;
     }
 
-    /** Returns a copy without {@link MemberStatus#clients}. */
-    public ClusterStatus withoutClients() {
-        return withMembers(
-                members.stream().map(member -> member.withClients(null)).toList());
-    }
-
     /** Returns a copy with the given members. */
     public ClusterStatus withMembers(List<MemberStatus> others) {
         return new ClusterStatus(cluster, leader, term, others, id, featureLevel);
@@ -116,11 +110,9 @@ public record ClusterStatus(
      * @param caches the number of caches in its replica
      * @param entries the number of entries in all caches
      * @param problem why it is unhealthy; null if no problem is known
-     * @param clients the clients that hold a read lease from it; null if unknown, as for a member of an older release
-     * @param memory its heap use against its budget; null if it did not respond, or if it or the responding member runs
-     *     release 0.2.0 or older
-     * @param activity its clients' activity; null if it did not respond, or if it or the responding member runs release
-     *     0.3.0 or older
+     * @param clients the clients that hold a read lease from it; null if unknown
+     * @param memory its heap use against its budget; null if it did not respond
+     * @param activity its clients' activity; null if it did not respond
      * @param warning why it performs poorly, and the remedy; null if no reason is known. It may still be healthy
      * @param regions the use of each Hibernate region by its own process and its clients, by cache name; empty if unknown
      */

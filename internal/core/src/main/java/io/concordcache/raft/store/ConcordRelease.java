@@ -12,7 +12,7 @@ public final class ConcordRelease {
     public interface Source {
         /**
          * Returns the versions of the reporting member and of those with these ids, by id. Omits those that do not respond in
-         * time, or run release 0.5.0 or older. Blocks, and needs no quorum.
+         * time. Blocks, and needs no quorum.
          */
         Map<String, String> releases(List<String> ids);
     }

@@ -27,8 +27,8 @@ public record MemberDiagnostics(
     /** Implemented by the {@link ClusterAdmin} of a member and of a client. */
     public interface Source {
         /**
-         * Returns the diagnostics of the reporting member and of those with these ids, by id. Omits those that do not respond in time, or run
-         * release 0.6.0 or older. Blocks, and needs no quorum.
+         * Returns the diagnostics of the reporting member and of those with these ids, by id. Omits those that do not respond in time.
+         * Blocks, and needs no quorum.
          */
         Map<String, MemberDiagnostics> diagnostics(List<String> ids);
     }
@@ -36,9 +36,9 @@ public record MemberDiagnostics(
     /**
      * A client's connection to a member.
      *
-     * @param client a name that is the same on all its connections; null for release 0.6.0 or older
+     * @param client a name that is the same on all its connections; null unless it has introduced itself
      * @param address null unless the caller has the access role {@code admin}
-     * @param release as the client has named it; null for release 0.6.0 or older
+     * @param release as the client has named it; null unless it has introduced itself
      * @param writeDelayMillis the longest that it has taken to acknowledge an invalidation in the last minute
      */
     public record Connection(

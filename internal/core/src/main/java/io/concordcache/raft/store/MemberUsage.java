@@ -19,7 +19,7 @@ public record MemberUsage(Map<String, ReadCounts> caches, List<RoleUse> roles) {
     /** Implemented by the {@link ClusterAdmin} of a member or a single node. */
     public interface Source {
         /**
-         * Returns each member's usage by its name; null for one that does not respond, or runs release 0.4.0 or older. Blocks for a
+         * Returns each member's usage by its name; null for one that does not respond. Blocks for a
          * second at most.
          */
         Map<String, @Nullable MemberUsage> usage();

@@ -49,8 +49,7 @@ public final class RequestRejectedException extends StoreException {
     public static RequestRejectedException partitioned(String cache) {
         return new RequestRejectedException(
                 Reason.PARTITIONED,
-                "the cache '" + cache + "' is partitioned; use it through a client of release 0.3.0 or newer, not"
-                        + " through an embedded member or an older client");
+                "the cache '" + cache + "' is partitioned; use it through a client, not through an embedded member");
     }
 
     /** Returns the exception for a read of a hash slot that this shard does not own. */

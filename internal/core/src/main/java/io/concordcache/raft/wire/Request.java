@@ -24,11 +24,6 @@ public sealed interface Request {
     /** Reports the permissions that the caller needs. */
     void needs(Needs needs);
 
-    /** Returns the equivalent request for a member of an older release; null if there is no older form. */
-    default @Nullable Request legacyForm() {
-        return null;
-    }
-
     /** Returns a short name, such as {@code append} or {@code addMember}. */
     default String name() {
         String type = getClass().getSimpleName();
@@ -46,11 +41,6 @@ public sealed interface Request {
         /** Creates a probe whose response omits clients. */
         public Probe(@Nullable PeerIdentity from) {
             this(from, false);
-        }
-
-        @Override
-        public @Nullable Request legacyForm() {
-            return wantsClients ? new Probe(from) : null;
         }
 
         @Override
@@ -96,11 +86,6 @@ public sealed interface Request {
         }
 
         @Override
-        public @Nullable Request legacyForm() {
-            return wantsTerm ? new Append(entry, from) : null;
-        }
-
-        @Override
         public void needs(Needs needs) {
             entry.commands().forEach(command -> command.needs(needs));
         }
@@ -128,43 +113,11 @@ public sealed interface Request {
     }
 
     /**
-     * Requests or renews a sub-lease, under which a client may serve reads from its near cache.
+     * Requests or renews a sub-lease, under which a client may serve reads from its near cache. The client keeps its entries when the
+     * lease expires, and may resume it later.
      *
      * @param client a random name that identifies the client process
      * @param lease the number of its current lease; 0 for none
-     */
-    record Lease(String client, long lease) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole(); // the client can only cache what it is allowed to read
-        }
-    }
-
-    /**
-     * A read whose result the client wants to cache under its lease.
-     *
-     * @param lease the lease number
-     */
-    record ReadUnderLease(Read read, long lease) implements Request {
-        @Override
-        public String name() {
-            return read.name();
-        }
-
-        @Override
-        public Request legacyForm() {
-            return read;
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            read.needs(needs);
-        }
-    }
-
-    /**
-     * A {@link Lease} from a client that keeps its entries when the lease expires, and may resume it later.
-     *
      * @param localHits the reads that its near caches have served since its last request
      * @param hits a sample of them; ignored if the client may not read these caches
      */
@@ -176,7 +129,7 @@ public sealed interface Request {
     }
 
     /**
-     * A linearizable, atomic {@link ReadUnderLease} that omits the values which the client already has.
+     * A linearizable, atomic read whose result the client wants to cache under its lease. It omits the values which the client already has.
      *
      * @param versions for each key, the version that the client has; 0 for none, or {@link #JUST_WRITTEN}
      * @param wanted how many of the first keys the application reads. The others are only revalidated: they do not count as accessed,
@@ -312,10 +265,7 @@ public sealed interface Request {
         }
     }
 
-    /**
-     * Lists only the caches with these names or ids, with their effective definitions and their sizes. Linearizable. Releases up to 0.6.0
-     * reject this.
-     */
+    /** Lists only the caches with these names or ids, with their effective definitions and their sizes. Linearizable. */
     record SomeCaches(List<String> names, List<Long> ids) implements Request {
         public SomeCaches {
             names = List.copyOf(names);
@@ -333,7 +283,7 @@ public sealed interface Request {
         }
     }
 
-    /** A {@link CachesProbe} of only the caches with these ids, in this order. Releases up to 0.6.0 reject this. */
+    /** A {@link CachesProbe} of only the caches with these ids, in this order. */
     record SomeCachesProbe(List<Long> ids, long digest) implements Request {
         public SomeCachesProbe {
             ids = List.copyOf(ids);
@@ -352,7 +302,7 @@ public sealed interface Request {
     }
 
     /**
-     * Describes a client for the status, on each of its connections. Nothing else depends on it. Releases up to 0.6.0 reject this.
+     * Describes a client for the status, on each of its connections. Nothing else depends on it.
      *
      * @param client a random name that is the same on all its connections
      */
@@ -367,7 +317,7 @@ public sealed interface Request {
         }
     }
 
-    /** Requests the {@link Response.Diagnostics} of a member, and of its peers with these ids. Releases up to 0.6.0 reject this. */
+    /** Requests the {@link Response.Diagnostics} of a member, and of its peers with these ids. */
     record Diagnostics(List<String> ids) implements Request {
         public Diagnostics {
             ids = List.copyOf(ids);
@@ -475,10 +425,6 @@ public sealed interface Request {
      * @param after null to begin with the next change
      */
     record Resume(long cacheId, @Nullable ChangeCursor after) implements Request {
-        @Override
-        public Request legacyForm() {
-            return new Subscribe(cacheId);
-        }
 
         @Override
         public void needs(Needs needs) {
@@ -522,28 +468,8 @@ public sealed interface Request {
         }
     }
 
-    /**
-     * Requests the status of the whole cluster.
-     *
-     * @param wantsClients as in {@link Probe}
-     * @param wantsActivity whether it may also include client activity and warnings; releases up to 0.3.0 reject this
-     */
-    record Status(boolean wantsClients, boolean wantsActivity) implements Request {
-        /** Creates a request whose response omits client activity. */
-        public Status(boolean wantsClients) {
-            this(wantsClients, false);
-        }
-
-        /** Creates a request whose response omits clients. */
-        public Status() {
-            this(false);
-        }
-
-        @Override
-        public @Nullable Request legacyForm() {
-            return wantsClients && !wantsActivity ? new Status() : null;
-        }
-
+    /** Requests the status of the whole cluster. */
+    record Status() implements Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();
@@ -627,7 +553,7 @@ public sealed interface Request {
         }
     }
 
-    /** Requests the {@link Response.Releases} of a member, and of its peers with these ids. Releases up to 0.5.0 reject this. */
+    /** Requests the {@link Response.Releases} of a member, and of its peers with these ids. */
     record Releases(List<String> ids) implements Request {
         public Releases {
             ids = List.copyOf(ids);
@@ -639,7 +565,7 @@ public sealed interface Request {
         }
     }
 
-    /** Asks why a Hibernate region lacks a key, for statistics. Releases up to 0.5.0 reject this. */
+    /** Asks why a Hibernate region lacks a key, for statistics. */
     record AbsenceCause(long cacheId, Bytes key) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -648,7 +574,7 @@ public sealed interface Request {
     }
 
     /**
-     * Requests a voter's {@link Response.Readiness} before a transfer of leadership. Releases up to 0.5.0 reject this.
+     * Requests a voter's {@link Response.Readiness} before a transfer of leadership.
      *
      * @param index the commit index that the leader sends to its followers
      */
@@ -661,7 +587,7 @@ public sealed interface Request {
 
     /**
      * Asks the leader whether this client may read there, for as long as the connection lasts. {@link Response.Done} admits it, and a
-     * leader with enough such clients responds that it is unavailable. Releases up to 0.6.0 reject this.
+     * leader with enough such clients responds that it is unavailable.
      */
     record PreferLeader() implements Request {
         @Override
@@ -702,16 +628,8 @@ public sealed interface Request {
         }
     }
 
-    /**
-     * Requests the group's {@link Response.Shard}. Linearizable.
-     *
-     * @param wantsDetails whether the state may have details; release 0.3.0 rejects this
-     */
-    record Shard(boolean wantsDetails) implements Request {
-        public Shard() {
-            this(false);
-        }
-
+    /** Requests the group's {@link Response.Shard}. Linearizable. */
+    record Shard() implements Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();
@@ -783,8 +701,7 @@ public sealed interface Request {
     }
 
     /**
-     * Authenticates all later requests on the same connection. It is an ordinary request so that a member of an older
-     * release, which has no roles, rejects it as unknown and keeps the connection open.
+     * Authenticates all later requests on the same connection.
      *
      * @param text the token
      */

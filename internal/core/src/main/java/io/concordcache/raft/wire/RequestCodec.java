@@ -25,6 +25,9 @@ public final class RequestCodec {
     /** The newest protocol version that this release reads and writes. */
     public static final int VERSION = 1;
 
+    /** Explains the refusal of a message that no supported release sends. */
+    public static final String RETIRED = "the sender runs a release of Concord older than 0.7.0; upgrade it";
+
     /**
      * Marks a {@link #traced} request, and precedes the version. No version is this large, so a member that does not
      * know the marker rejects the request as an unknown version, without executing it.
@@ -36,6 +39,7 @@ public final class RequestCodec {
 
     private static final int SMALL = 128;
 
+    /** The ordinals are the wire format, so a retired tag keeps its place. */
     private enum RequestTag {
         PROBE,
         APPEND,
@@ -107,7 +111,7 @@ public final class RequestCodec {
      * A decoded request with its headers.
      *
      * @param trace the caller's trace context, null if there is none
-     * @param envelope null from a caller of release 0.2.0 or older
+     * @param envelope null if the caller has sent none
      */
     public record DecodedRequest(
             String cluster,
@@ -115,18 +119,16 @@ public final class RequestCodec {
             @Nullable String trace,
             @Nullable Envelope envelope) {}
 
-    /** Encodes a request without an envelope, as release 0.2.0 expects it. */
+    /** Encodes a request for any member. */
     public static ByteBuffer encode(String cluster, Request request) {
-        return encode(cluster, null, request);
+        return encode(cluster, Envelope.ANY, request);
     }
 
-    public static ByteBuffer encode(String cluster, @Nullable Envelope envelope, Request request) {
+    public static ByteBuffer encode(String cluster, Envelope envelope, Request request) {
         ByteWriter out = new ByteWriter(SMALL + entryCapacity(request));
-        if (envelope != null) {
-            out.writeByte(ENVELOPED);
-            writeClusterId(out, envelope.clusterId());
-            out.writeString(envelope.addressee());
-        }
+        out.writeByte(ENVELOPED);
+        writeClusterId(out, envelope.clusterId());
+        out.writeString(envelope.addressee());
         out.writeByte(VERSION);
         out.writeString(cluster);
         writeRequest(out, request);
@@ -150,14 +152,6 @@ public final class RequestCodec {
         } else if (request instanceof Request.Read read) {
             EnumCodec.write(out, RequestTag.READ);
             writeRead(out, read);
-        } else if (request instanceof Request.ReadUnderLease kept) {
-            EnumCodec.write(out, RequestTag.READ_UNDER_LEASE);
-            out.writeLong(kept.lease());
-            writeRead(out, kept.read());
-        } else if (request instanceof Request.Lease lease) {
-            EnumCodec.write(out, RequestTag.LEASE);
-            out.writeString(lease.client());
-            out.writeLong(lease.lease());
         } else if (request instanceof Request.ResumableLease lease) {
             EnumCodec.write(out, RequestTag.RESUMABLE_LEASE);
             out.writeString(lease.client());
@@ -233,7 +227,7 @@ public final class RequestCodec {
             writeList(out, releases.ids(), ByteWriter::writeString);
         } else if (request instanceof Request.Activity) {
             EnumCodec.write(out, RequestTag.ACTIVITY);
-        } else if (request instanceof Request.Status status && status.wantsActivity()) {
+        } else if (request instanceof Request.Status) {
             EnumCodec.write(out, RequestTag.STATUS_WITH_ACTIVITY);
         } else if (request instanceof Request.Resume resume) {
             EnumCodec.write(out, RequestTag.RESUME);
@@ -252,8 +246,6 @@ public final class RequestCodec {
             out.writeLong(progress.streamId());
             out.writeVarLong(progress.index());
             out.writeVarLong(progress.millis());
-        } else if (request instanceof Request.Status status) {
-            EnumCodec.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
         } else if (request instanceof Request.AddMember add) {
             EnumCodec.write(out, RequestTag.ADD_MEMBER);
             writeMember(out, add.member());
@@ -271,8 +263,8 @@ public final class RequestCodec {
         } else if (request instanceof Request.ServerDefinition definition) {
             EnumCodec.write(out, RequestTag.SERVER_DEFINITION);
             out.writeString(definition.cache());
-        } else if (request instanceof Request.Shard shard) {
-            EnumCodec.write(out, shard.wantsDetails() ? RequestTag.SHARD_WITH_DETAILS : RequestTag.SHARD);
+        } else if (request instanceof Request.Shard) {
+            EnumCodec.write(out, RequestTag.SHARD_WITH_DETAILS);
         } else if (request instanceof Request.ChangeShards asked) {
             EnumCodec.write(out, RequestTag.CHANGE_SHARDS);
             EnumCodec.write(out, asked.change().kind());
@@ -382,11 +374,11 @@ public final class RequestCodec {
             case APPEND_AND_TELL_TERM -> readAppend(in, true);
             case FORWARD -> new Request.Forward(CommandCodec.readRequest(in, 0));
             case READ -> readRead(in);
-            case READ_UNDER_LEASE -> {
-                long lease = in.readLong();
-                yield new Request.ReadUnderLease(readRead(in), lease);
+            case READ_UNDER_LEASE -> { // from release 0.7.0 while its lease moves; it accepts a result that it may not
+                // cache
+                long unusedLease = in.readLong();
+                yield readRead(in);
             }
-            case LEASE -> new Request.Lease(in.readString(), in.readLong());
             case RESUMABLE_LEASE ->
                 new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong(), readAccessSample(in));
             case CONDITIONAL_READ -> readConditionalRead(in);
@@ -409,9 +401,8 @@ public final class RequestCodec {
                 new Request.ReadChanges(
                         in.readLong(), FieldCodec.readCursor(in), readOptional(in, FieldCodec::readCursor));
             case PROGRESS -> new Request.Progress(in.readLong(), in.readVarLong(), in.readVarLong());
-            case STATUS -> new Request.Status();
-            case STATUS_WITH_CLIENTS -> new Request.Status(true);
-            case STATUS_WITH_ACTIVITY -> new Request.Status(true, true);
+            // Release 0.7.0 repeats a rejected request with the first tag, and must get the same rejection.
+            case STATUS_WITH_CLIENTS, STATUS_WITH_ACTIVITY -> new Request.Status();
             case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
             case USAGE_REPORT -> UsageCodec.readReport(in);
             case USAGE -> new Request.Usage();
@@ -431,8 +422,7 @@ public final class RequestCodec {
             case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
             case MEMORY -> new Request.Memory();
             case SERVER_DEFINITION -> new Request.ServerDefinition(in.readString());
-            case SHARD -> new Request.Shard();
-            case SHARD_WITH_DETAILS -> new Request.Shard(true);
+            case SHARD_WITH_DETAILS -> new Request.Shard();
             case CHANGE_SHARDS ->
                 new Request.ChangeShards(new ShardChange(
                         EnumCodec.read(in, ShardChange.Kind.values(), "shard change"),
@@ -454,6 +444,7 @@ public final class RequestCodec {
             case CANCEL_STREAM -> new Request.CancelStream();
             case WATCH_HISTORY -> new Request.WatchHistory();
             case TOKEN -> new Request.Token(in.readString());
+            case STATUS, LEASE, SHARD -> throw new CorruptDataException(RETIRED);
         };
     }
 

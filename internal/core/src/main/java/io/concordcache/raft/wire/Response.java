@@ -29,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A member's response to a {@link Request}. */
 public sealed interface Response {
-    /** Returns this response without the fields that a caller without an {@link Envelope} cannot decode. */
-    default Response legacyForm() {
-        return this;
-    }
 
     /** Success, without a result. */
     record Done() implements Response {}
@@ -70,7 +66,6 @@ public sealed interface Response {
      * @param leader the leader's id, null if unknown
      * @param configuredMembers the member list that it was started with
      * @param replicas the learners; empty if the request did not ask to distinguish them
-     * @param details null from a member of release 0.2.0 or older
      */
     record ProbeResult(
             ClusterStatus.MemberStatus status,
@@ -82,58 +77,12 @@ public sealed interface Response {
             @Nullable String leader,
             List<Member> configuredMembers,
             List<Member> replicas,
-            @Nullable Details details)
+            Details details)
             implements Response {
         public ProbeResult {
             members = List.copyOf(members);
             configuredMembers = List.copyOf(configuredMembers);
             replicas = List.copyOf(replicas);
-        }
-
-        /** Creates a response without details. */
-        public ProbeResult(
-                ClusterStatus.MemberStatus status,
-                long incarnation,
-                long callerIncarnation,
-                boolean hasGroup,
-                long configurationIndex,
-                List<Member> members,
-                @Nullable String leader,
-                List<Member> configuredMembers,
-                List<Member> replicas) {
-            this(
-                    status,
-                    incarnation,
-                    callerIncarnation,
-                    hasGroup,
-                    configurationIndex,
-                    members,
-                    leader,
-                    configuredMembers,
-                    replicas,
-                    null);
-        }
-
-        /** Creates a response for a group without learners. */
-        public ProbeResult(
-                ClusterStatus.MemberStatus status,
-                long incarnation,
-                long callerIncarnation,
-                boolean hasGroup,
-                long configurationIndex,
-                List<Member> members,
-                @Nullable String leader,
-                List<Member> configuredMembers) {
-            this(
-                    status,
-                    incarnation,
-                    callerIncarnation,
-                    hasGroup,
-                    configurationIndex,
-                    members,
-                    leader,
-                    configuredMembers,
-                    List.of());
         }
 
         /** Returns the voters and the learners. */
@@ -148,37 +97,23 @@ public sealed interface Response {
             return status.member();
         }
 
-        /** Returns the term of the last log entry, 0 if unknown. */
+        /** Returns the term of the last log entry, 0 for none. */
         public long lastTerm() {
-            return details == null ? 0 : details.lastTerm();
+            return details.lastTerm();
         }
 
         /** Returns the highest feature level that the member supports. */
         public int maxLevel() {
-            return details == null ? FeatureLevel.INITIAL : details.maxLevel();
+            return details.maxLevel();
         }
 
         public ClusterId clusterId() {
-            return details == null ? ClusterId.NONE : details.clusterId();
-        }
-
-        @Override
-        public ProbeResult legacyForm() {
-            return new ProbeResult(
-                    status,
-                    incarnation,
-                    callerIncarnation,
-                    hasGroup,
-                    configurationIndex,
-                    members,
-                    leader,
-                    configuredMembers,
-                    replicas);
+            return details.clusterId();
         }
     }
 
     /**
-     * The fields added to {@link ProbeResult} in release 0.3.0.
+     * The identity of a member's cluster, and the state of its log.
      *
      * @param lastTerm the term of the last log entry, 0 for none
      * @param maxLevel the highest feature level that the member supports
@@ -219,11 +154,6 @@ public sealed interface Response {
         /** Creates a response without a load timestamp. */
         public Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis) {
             this(entries, index, upTo, nowMillis, Stamp.ZERO);
-        }
-
-        @Override
-        public Entries legacyForm() {
-            return new Entries(entries, index, upTo, nowMillis);
         }
     }
 
@@ -277,7 +207,7 @@ public sealed interface Response {
     }
 
     /**
-     * The response to a {@link Request.Lease}.
+     * The response to a {@link Request.ResumableLease}.
      *
      * @param lease the lease number; 0 if none was granted
      * @param nanos its duration from when the client sent the request; without a lease, the delay before retrying
@@ -286,25 +216,9 @@ public sealed interface Response {
     record LeaseGrant(long lease, long nanos, @Nullable Invalidate surplus) implements Response {}
 
     /**
-     * The response to a {@link Request.ReadUnderLease}.
-     *
-     * @param cacheable for each entry, whether the client may cache it under its lease
-     */
-    record LeasedEntries(Entries entries, List<Boolean> cacheable) implements Response {
-        public LeasedEntries {
-            cacheable = List.copyOf(cacheable);
-        }
-
-        @Override
-        public LeasedEntries legacyForm() {
-            return new LeasedEntries(entries.legacyForm(), cacheable);
-        }
-    }
-
-    /**
      * The response to a {@link Request.ConditionalRead}.
      *
-     * @param cacheable as in {@link LeasedEntries}
+     * @param cacheable for each entry, whether the client may cache it under its lease
      * @param sequence invalidations with a higher number may concern these entries
      */
     record ConditionalEntries(Entries entries, List<Boolean> cacheable, long sequence) implements Response {
@@ -337,18 +251,7 @@ public sealed interface Response {
         }
     }
 
-    record Status(ClusterStatus status) implements Response {
-        @Override
-        public Status legacyForm() {
-            return new Status(new ClusterStatus(
-                    status.cluster(),
-                    status.leader(),
-                    status.term(),
-                    status.members().stream()
-                            .map(member -> member.withMemory(null))
-                            .toList()));
-        }
-    }
+    record Status(ClusterStatus status) implements Response {}
 
     /** The responding member's memory use and limits. */
     record Memory(MemoryUse use, DataBounds bounds) implements Response {}

@@ -40,6 +40,7 @@ public final class ResponseCodec {
     private static final int CHANGE_OVERHEAD = 80;
     private static final int MAX_PRESIZE = 64 << 20;
 
+    /** The ordinals are the wire format, so a retired tag keeps its place. */
     private enum ResponseTag {
         DONE,
         NOT_LEADER,
@@ -96,9 +97,7 @@ public final class ResponseCodec {
     /** Returns an upper bound on the encoded size of a response that carries entries or changes; 0 for any other. */
     public static long sizeBound(Response response) {
         long bytes = SMALL;
-        if (response instanceof Response.LeasedEntries kept) {
-            return sizeBound(kept.entries()) + kept.cacheable().size() + SMALL;
-        } else if (response instanceof Response.ConditionalEntries found) {
+        if (response instanceof Response.ConditionalEntries found) {
             return sizeBound(found.entries()) + found.cacheable().size() + SMALL;
         } else if (response instanceof Response.Entries entries) {
             for (Entry entry : entries.entries()) {
@@ -166,10 +165,7 @@ public final class ResponseCodec {
             out.writeString(failed.reason());
             out.writeString(failed.message());
         } else if (response instanceof Response.ProbeResult here) {
-            Response.Details details = here.details();
-            if (details != null) {
-                writeDetails(out, details);
-            }
+            writeDetails(out, here.details());
             boolean hasReplicas = !here.replicas().isEmpty();
             boolean tells = hasReplicas || here.status().clients() != null;
             EnumCodec.write(
@@ -193,12 +189,8 @@ public final class ResponseCodec {
                 out.writeVarLong(appended.term());
             }
         } else if (response instanceof Response.Entries entries) {
-            writeTagAndStamp(out, ResponseTag.ENTRIES, ResponseTag.ENTRIES_WITH_STAMP, entries);
+            writeTagAndStamp(out, entries);
             writeEntries(out, entries);
-        } else if (response instanceof Response.LeasedEntries kept) {
-            writeTagAndStamp(out, ResponseTag.KEPT, ResponseTag.KEPT_WITH_STAMP, kept.entries());
-            writeList(out, kept.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
-            writeEntries(out, kept.entries());
         } else if (response instanceof Response.ConditionalEntries found) {
             EnumCodec.write(out, ResponseTag.CONDITIONAL_ENTRIES);
             writeConditionalEntries(out, found);
@@ -353,7 +345,9 @@ public final class ResponseCodec {
             case FAILED ->
                 new Response.Failed(
                         EnumCodec.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
-            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readProbeResult(in, tag, null);
+            // The first three are valid only after the details.
+            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS, KEPT, KEPT_WITH_STAMP ->
+                throw new CorruptDataException(RequestCodec.RETIRED);
             case HERE_WITH_DETAILS -> {
                 Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
                 yield readProbeResult(in, EnumCodec.read(in, ResponseTag.values(), "response"), details);
@@ -368,8 +362,6 @@ public final class ResponseCodec {
             case APPENDED_IN_TERM -> new Response.Appended(readApplied(in), in.readVarLong(), in.readVarLong());
             case ENTRIES -> readEntries(in, Stamp.ZERO);
             case ENTRIES_WITH_STAMP -> readEntries(in, in.readLong());
-            case KEPT -> readLeasedEntries(in, Stamp.ZERO);
-            case KEPT_WITH_STAMP -> readLeasedEntries(in, in.readLong());
             case CONDITIONAL_ENTRIES -> readConditionalEntries(in);
             case APPENDED_AND_READ ->
                 new Response.AppendedAndRead(
@@ -465,19 +457,13 @@ public final class ResponseCodec {
         }
     }
 
-    private static void writeTagAndStamp(
-            ByteWriter out, ResponseTag plain, ResponseTag stamped, Response.Entries entries) {
+    private static void writeTagAndStamp(ByteWriter out, Response.Entries entries) {
         if (entries.loadStamp() == Stamp.ZERO) {
-            EnumCodec.write(out, plain);
+            EnumCodec.write(out, ResponseTag.ENTRIES);
         } else {
-            EnumCodec.write(out, stamped);
+            EnumCodec.write(out, ResponseTag.ENTRIES_WITH_STAMP);
             out.writeLong(entries.loadStamp());
         }
-    }
-
-    private static Response.LeasedEntries readLeasedEntries(ByteReader in, long loadStamp) {
-        List<Boolean> kept = readList(in, from -> from.readByte() != 0);
-        return new Response.LeasedEntries(readEntries(in, loadStamp), kept);
     }
 
     private static void writeEntries(ByteWriter out, Response.Entries entries) {
@@ -599,8 +585,7 @@ public final class ResponseCodec {
         writeList(out, here.configuredMembers(), FieldCodec::writeMember);
     }
 
-    private static Response.ProbeResult readProbeResult(
-            ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
+    private static Response.ProbeResult readProbeResult(ByteReader in, ResponseTag tag, Response.Details details) {
         boolean hasReplicas = tag == ResponseTag.HERE_WITH_REPLICAS;
         if (!hasReplicas && tag != ResponseTag.HERE && tag != ResponseTag.HERE_WITH_CLIENTS) {
             throw new CorruptDataException("member details precede a response of kind " + tag);
@@ -622,7 +607,7 @@ public final class ResponseCodec {
         writeStatus(
                 out,
                 status,
-                status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // older releases have no learners
+                status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // this form has no learners
     }
 
     private static void writeStatus(ByteWriter out, MemberStatus status, Role role) {
@@ -637,7 +622,7 @@ public final class ResponseCodec {
         writeOptional(out, status.problem(), ByteWriter::writeString);
     }
 
-    /** Reads the form for peers that do not support learners. */
+    /** Reads the form that has no learners. */
     private static MemberStatus readStatus(ByteReader in) {
         MemberStatus status = readAnyStatus(in);
         if (status.role() == Role.REPLICA) {

@@ -5,8 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Limits a change stream to the log entries that have changes of some kinds. A stream without a filter reports every log entry, which
- * clients of 0.3.0 wait for.
+ * Limits a change stream to the log entries that have changes of some kinds.
  *
  * @param streamId a random number that names the stream in a {@link Request.Progress}
  * @param countsEvictions whether evictions are sent as a {@link Response.Evicted}

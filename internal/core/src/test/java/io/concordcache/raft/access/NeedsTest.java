@@ -152,13 +152,9 @@ class NeedsTest {
                         new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT, new Command.DestroyCache(8))), "a"),
                 List.of("WRITE 7", "ADMIN 8"));
         all.put(new Request.Read(7, List.of(KEY), ReadLevel.EVENTUAL, 0), List.of("READ 7"));
-        all.put(
-                new Request.ReadUnderLease(new Request.Read(7, List.of(KEY), ReadLevel.LINEARIZABLE, 0), 1),
-                List.of("READ 7"));
         all.put(new Request.ResumableLease("client", 0, 0, new Request.AccessSample(Map.of())), List.of("any"));
         all.put(new Request.ConditionalRead(7, List.of(KEY), List.of(0L), 1, 1), List.of("READ 7"));
         all.put(new Request.AppendAndRead(LogEntry.registration(0), List.of()), List.of("any"));
-        all.put(new Request.Lease("client", 0), List.of("any"));
         all.put(new Request.InvalidationAck(1, 1, false), List.of());
         all.put(new Request.AccessSample(Map.of(7L, List.of(KEY))), List.of("any", "READ 7"));
         all.put(new Request.Fence(), List.of("any"));

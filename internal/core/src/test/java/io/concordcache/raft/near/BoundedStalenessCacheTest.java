@@ -259,10 +259,6 @@ class BoundedStalenessCacheTest {
 
         load(4, 7);
         assertThat(get()).isEqualTo(entry(4));
-        feed(8, release(Bytes.EMPTY));
-        assertThat(get())
-                .as("a member of release 0.3.0 does not name the slots")
-                .isNull();
     }
 
     private static Change release(Bytes slots) {

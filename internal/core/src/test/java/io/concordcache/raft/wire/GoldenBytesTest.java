@@ -1,7 +1,9 @@
 package io.concordcache.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.Command;
@@ -9,6 +11,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.store.ReadLevel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +23,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,11 +57,24 @@ class GoldenBytesTest {
             "snapshot-4-partition-expiry.hex",
             "snapshot-4-evictions.hex");
 
-    private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
     /** The tag of a request follows the version, the length of the cluster name, and the name. */
     private static final int REQUEST_TAG_OFFSET = 2 + CLUSTER.length();
+
+    /** The tags of the requests that only releases before 0.7.0 send. */
+    private static final Set<String> RETIRED_REQUESTS = Set.of("STATUS", "LEASE", "SHARD");
+
+    /** The tags of the responses that only such releases send or ask for. */
+    private static final Set<String> RETIRED_RESPONSES =
+            Set.of("HERE", "HERE_WITH_CLIENTS", "HERE_WITH_REPLICAS", "KEPT", "KEPT_WITH_STAMP");
+
+    /** What release 0.7.0 means by the tags that this release reads, but does not write. */
+    private static final Map<String, Request> SYNONYMS = Map.of(
+            "STATUS_WITH_CLIENTS",
+            new Request.Status(),
+            "READ_UNDER_LEASE",
+            new Request.Read(7, List.of(Bytes.wrap(new byte[] {1, 2})), ReadLevel.LINEARIZABLE, 0));
 
     private static String resource(String name) throws IOException {
         try (InputStream in = GoldenBytesTest.class.getResourceAsStream("/golden/" + name)) {
@@ -125,45 +142,10 @@ class GoldenBytesTest {
                 .allMatch(command -> command.level() > 1 || command instanceof Command.SetLevel);
     }
 
-    /** Also checks that encoding gives the same bytes, so that older members and clients can read them. */
-    @Test
-    void oldMessagesRoundTrip() throws IOException {
-        Set<Object> samples =
-                Stream.concat(RpcCodecTest.requests(), RpcCodecTest.responses()).collect(Collectors.toSet());
-        Set<Object> met = new HashSet<>();
-        for (String line : resource("messages.txt").lines().toList()) {
-            if (line.startsWith("#")) {
-                continue;
-            }
-            byte[] bytes = HexFormat.of().parseHex(line.substring(line.indexOf(": ") + 2));
-            if (line.startsWith("request ")) {
-                RequestCodec.DecodedRequest read = RequestCodec.decode(ByteBuffer.wrap(bytes));
-                assertThat(CommandCodecTest.array(RequestCodec.encode(read.cluster(), read.request())))
-                        .as(line)
-                        .isEqualTo(bytes);
-                met.add(read.request());
-            } else {
-                Response read = ResponseCodec.decode(ByteBuffer.wrap(bytes));
-                assertThat(CommandCodecTest.array(ResponseCodec.encode(read)))
-                        .as(line)
-                        .isEqualTo(bytes);
-                met.add(read);
-            }
-        }
-        assertThat(samples).as("meant the same").containsAll(met);
-        assertThat(met.stream().map(Object::getClass).collect(Collectors.toSet()))
-                .as("a golden line for each that 0.1.0 knew")
-                .hasSize(MESSAGE_TYPES_OF_0_1_0);
-    }
-
-    /** Returns the messages of one kind: {@code request}, {@code traced} or {@code response}. */
-    private static List<byte[]> messages(String kind) throws IOException {
-        return messages(kind, "messages-0.2.0.txt");
-    }
-
     private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
         return Stream.of(
-                        messages(kind),
+                        messages(kind, "messages.txt"),
+                        messages(kind, "messages-0.2.0.txt"),
                         messages(kind, "messages-0.3.0.txt"),
                         messages(kind, "messages-0.4.0.txt"),
                         messages(kind, "messages-0.5.0.txt"),
@@ -181,31 +163,64 @@ class GoldenBytesTest {
                 .toList();
     }
 
+    private static List<String> tags(String tagEnum) throws ClassNotFoundException {
+        return Stream.of(Class.forName(Request.class.getPackageName() + "." + tagEnum)
+                        .getEnumConstants())
+                .map(Object::toString)
+                .toList();
+    }
+
+    private static void assertRetired(ThrowingCallable decoding) {
+        assertThatThrownBy(decoding).isInstanceOf(CorruptDataException.class).hasMessageContaining("older than 0.7.0");
+    }
+
     @Test
-    void requestsOfThePreviousReleaseRoundTrip() throws IOException {
+    void eachRequestRoundTripsOrIsRefusedAsRetired() throws Exception {
+        List<String> tags = tags("RequestCodec$RequestTag");
         assertThat(messagesOfAllReleases("request")).isNotEmpty().allSatisfy(bytes -> {
+            String tag = tags.get(bytes[REQUEST_TAG_OFFSET]);
+            if (RETIRED_REQUESTS.contains(tag)) {
+                assertRetired(() -> RequestCodec.decode(ByteBuffer.wrap(bytes)));
+                return;
+            }
             RequestCodec.DecodedRequest read = RequestCodec.decode(ByteBuffer.wrap(bytes));
             assertThat(read).isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, read.request(), null, null));
-            assertThat(RpcCodecTest.requests()).contains(read.request());
-            assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, read.request())))
-                    .isEqualTo(bytes);
+            if (SYNONYMS.containsKey(tag)) {
+                assertThat(read.request()).isEqualTo(SYNONYMS.get(tag));
+            } else {
+                assertThat(RpcCodecTest.requests()).contains(read.request());
+                assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, read.request())))
+                        .as("after the envelope")
+                        .endsWith(bytes);
+            }
         });
     }
 
     @Test
-    void tracedRequestsOfThePreviousReleaseRoundTrip() throws IOException {
-        assertThat(messages("traced")).zipSatisfy(messages("request"), (traced, plain) -> {
-            Request request = RequestCodec.decode(ByteBuffer.wrap(plain)).request();
-            assertThat(RequestCodec.decode(ByteBuffer.wrap(traced)))
-                    .isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, request, TRACE, null));
-            assertThat(CommandCodecTest.array(RequestCodec.traced(RequestCodec.encode(CLUSTER, request), TRACE)))
+    void tracedRequestsRoundTrip() throws Exception {
+        List<String> tags = tags("RequestCodec$RequestTag");
+        String file = "messages-0.2.0.txt";
+        assertThat(messages("traced", file)).zipSatisfy(messages("request", file), (traced, plain) -> {
+            assertThat(CommandCodecTest.array(RequestCodec.traced(ByteBuffer.wrap(plain), TRACE)))
                     .isEqualTo(traced);
+            if (RETIRED_REQUESTS.contains(tags.get(plain[REQUEST_TAG_OFFSET]))) {
+                assertRetired(() -> RequestCodec.decode(ByteBuffer.wrap(traced)));
+            } else {
+                Request request = RequestCodec.decode(ByteBuffer.wrap(plain)).request();
+                assertThat(RequestCodec.decode(ByteBuffer.wrap(traced)))
+                        .isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, request, TRACE, null));
+            }
         });
     }
 
     @Test
-    void responsesOfThePreviousReleaseRoundTrip() throws IOException {
+    void eachResponseRoundTripsOrIsRefusedAsRetired() throws Exception {
+        List<String> tags = tags("ResponseCodec$ResponseTag");
         assertThat(messagesOfAllReleases("response")).isNotEmpty().allSatisfy(bytes -> {
+            if (RETIRED_RESPONSES.contains(tags.get(bytes[0]))) {
+                assertRetired(() -> ResponseCodec.decode(ByteBuffer.wrap(bytes)));
+                return;
+            }
             Response read = ResponseCodec.decode(ByteBuffer.wrap(bytes));
             assertThat(RpcCodecTest.responses()).contains(read);
             assertThat(CommandCodecTest.array(ResponseCodec.encode(read))).isEqualTo(bytes);
@@ -232,11 +247,10 @@ class GoldenBytesTest {
     }
 
     private static void assertCovers(String tagEnum, List<byte[]> messages, int offset) throws ClassNotFoundException {
-        Object[] tags =
-                Class.forName(Request.class.getPackageName() + "." + tagEnum).getEnumConstants();
-        assertThat(messages.stream().map(bytes -> tags[bytes[offset]]))
+        List<String> tags = tags(tagEnum);
+        assertThat(messages.stream().map(bytes -> tags.get(bytes[offset])))
                 .as("a golden line for each " + tagEnum)
-                .contains(tags);
+                .containsAll(tags);
     }
 
     /** Compares the first lines with their expected decoded values. */

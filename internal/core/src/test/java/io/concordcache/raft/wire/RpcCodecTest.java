@@ -71,8 +71,6 @@ class RpcCodecTest {
                         new LogEntry(0, ClientId.of(9), 3, 2, List.of(new Command.Tick(), new Command.Clear(5))), "m"),
                 new Request.Append(LogEntry.registration(0), "m", true),
                 new Request.Read(7, List.of(KEY, Bytes.EMPTY), ReadLevel.SESSION, 12),
-                new Request.ReadUnderLease(new Request.Read(7, List.of(KEY), ReadLevel.LINEARIZABLE, 0), -3),
-                new Request.Lease("client", -3),
                 new Request.ResumableLease("client", -3, 500, new Request.AccessSample(Map.of(7L, List.of(KEY)))),
                 new Request.ConditionalRead(7, List.of(KEY, Bytes.EMPTY), List.of(0L, 9L), 1, -3),
                 new Request.AppendAndRead(
@@ -92,8 +90,6 @@ class RpcCodecTest {
                 new Request.ReadChanges(7, new ChangeCursor(new ClusterId(1, 2), 3, 4, 5), null),
                 new Request.Progress(-7, 12, 1000),
                 new Request.Status(),
-                new Request.Status(true),
-                new Request.Status(true, true),
                 new Request.Activity(),
                 new Request.Usage(),
                 new Request.Readiness(7),
@@ -117,7 +113,6 @@ class RpcCodecTest {
                 new Request.ServerDefinition("c"),
                 new Request.Forward(LogEntry.registration(0)),
                 new Request.Shard(),
-                new Request.Shard(true),
                 new Request.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
                 new Request.Export(-7, 3, null),
                 new Request.Export(-7, 3, KEY),
@@ -172,9 +167,17 @@ class RpcCodecTest {
                         Map.of("r", new ReadCounts(1, 2)),
                         List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3)))),
                 new Response.Failed(Response.Failed.Kind.REJECTED, "NO_SUCH_CACHE", "none"),
-                new Response.ProbeResult(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
-                new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
-                new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, 5, List.of(M), "m", List.of(N), List.of(N)),
+                new Response.ProbeResult(
+                        WITH_CLIENTS,
+                        1,
+                        2,
+                        true,
+                        -1,
+                        List.of(M),
+                        "m",
+                        List.of(N),
+                        List.of(),
+                        new Response.Details(ClusterId.NONE, 3)),
                 new Response.ProbeResult(
                         WITH_CLIENTS,
                         1,
@@ -202,7 +205,6 @@ class RpcCodecTest {
                 new Response.Appended(new Applied(Applied.Result.APPLIED, List.of(), List.of()), 40, 3),
                 new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5),
                 new Response.Entries(List.of(), 3, 4, 5, 6),
-                new Response.LeasedEntries(new Response.Entries(List.of(), 3, 4, 5, 6), List.of()),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(), "ab", 2)),
                 new Response.ProbeResult(
                         STATUS,
@@ -215,8 +217,6 @@ class RpcCodecTest {
                         List.of(),
                         List.of(),
                         new Response.Details(new ClusterId(7, 1), 3, 2, 6)),
-                new Response.LeasedEntries(
-                        new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
                 new Response.LeaseGrant(-3, 1_000_000, null),
                 new Response.ConditionalEntries(
                         new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5, 6), List.of(true, false), -2),
@@ -272,18 +272,11 @@ class RpcCodecTest {
         return array;
     }
 
-    @Test
-    void anOlderCallerGetsAStatusWithoutMemoryUse() {
-        ClusterStatus status = new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY)));
-
-        assertThat(new Response.Status(status).legacyForm().status().members()).containsExactly(STATUS);
-    }
-
     @ParameterizedTest
     @MethodSource("requests")
     void requestsRoundTrip(Request request) {
         assertThat(RequestCodec.decode(RequestCodec.encode("cluster", request)))
-                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, Envelope.ANY));
     }
 
     @ParameterizedTest
@@ -291,19 +284,9 @@ class RpcCodecTest {
     void requestsCarryTheTraceContext(Request request) {
         ByteBuffer plain = RequestCodec.encode("cluster", request);
         assertThat(RequestCodec.decode(RequestCodec.traced(plain, CONTEXT)))
-                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, CONTEXT, null));
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, CONTEXT, Envelope.ANY));
         assertThat(RequestCodec.decode(plain))
-                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
-    }
-
-    /** Members without tracing support read the first byte as an unknown version, and reject the request. */
-    @Test
-    void theTraceContextPrecedesTheVersion() {
-        ByteBuffer plain = RequestCodec.encode("c", new Request.Status());
-        byte[] traced = bytes(RequestCodec.traced(plain, "00-ab"));
-        assertThat(traced).isEqualTo(new byte[] {
-            (byte) 0x80, 5, '0', '0', '-', 'a', 'b', RequestCodec.VERSION, 1, 'c', bytes(plain)[3]
-        });
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, Envelope.ANY));
     }
 
     @ParameterizedTest

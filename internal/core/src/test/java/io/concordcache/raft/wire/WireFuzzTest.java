@@ -77,7 +77,9 @@ class WireFuzzTest {
                 .toList();
         new Fuzz<>("requests", valid, bytes -> RequestCodec.decode(ByteBuffer.wrap(bytes)))
                 .refusing(CorruptDataException.class)
-                .then(read -> assertThat(RequestCodec.decode(encode(read))).isEqualTo(read))
+                .then(read -> assertThat(RequestCodec.decode(encode(read)))
+                        .extracting("cluster", "request", "trace")
+                        .containsExactly(read.cluster(), read.request(), read.trace()))
                 .run();
     }
 

@@ -7,7 +7,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import org.jspecify.annotations.Nullable;
 
-/** The reason codes that tell a joining member whether it only has to wait for its turn. Release 0.3.0 ignores them. */
+/** The reason codes that tell a joining member whether it only has to wait for its turn. */
 public final class AdmissionFailure {
     private static final String CHANGE_IN_PROGRESS = "CHANGE_IN_PROGRESS";
     private static final String CHANGE_FAILED = "CHANGE_FAILED";
@@ -28,7 +28,7 @@ public final class AdmissionFailure {
         return failure != null && (RatisMember.isChangeInProgress(failure) || isChangeInProgress(failure.getCause()));
     }
 
-    /** Returns whether another change may be ahead. That is assumed without a code, because release 0.3.0 sends none. */
+    /** Returns whether another change may be ahead. That is assumed without a code, which an overloaded leader omits. */
     static boolean isQueued(Response response) {
         return response instanceof Response.Failed failed
                 && failed.kind() == Response.Failed.Kind.UNAVAILABLE

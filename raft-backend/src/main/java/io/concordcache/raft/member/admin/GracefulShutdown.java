@@ -7,8 +7,6 @@ import io.concordcache.raft.membership.ShutdownPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
 import java.util.Collections;
@@ -81,9 +79,6 @@ public final class GracefulShutdown {
                 return;
             } catch (RuntimeException e) { // an election or another change may be in progress
                 why = String.valueOf(e.getMessage());
-                if (e instanceof RequestRejectedException rejected && rejected.reason() == Reason.NOT_UNDERSTOOD) {
-                    break; // a leader of release 0.2.0
-                }
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
             if (Thread.currentThread().isInterrupted()) {

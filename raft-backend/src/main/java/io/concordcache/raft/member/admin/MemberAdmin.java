@@ -66,9 +66,6 @@ public final class MemberAdmin
     /** How long a requested transfer waits for lagging voters; well within a remote caller's default timeout. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Must not change: joining members of release 0.3.0 match this text. */
-    private static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
-
     private final MemberSettings settings;
     private final ClusterSettings cluster;
     private final Replica replica;
@@ -629,8 +626,9 @@ public final class MemberAdmin
                                 + ", because this member lost leadership meanwhile; check the cluster status",
                         e);
             }
-            String why =
-                    RatisMember.isChangeInProgress(cause) ? CHANGE_IN_PROGRESS + "; try again" : cause.getMessage();
+            String why = RatisMember.isChangeInProgress(cause)
+                    ? "another membership change is in progress; try again"
+                    : cause.getMessage();
             throw new StoreUnavailableException("not " + what + ": " + why, e);
         } catch (TimeoutException e) {
             throw new OutcomeUnknownException(

@@ -22,7 +22,7 @@ final class SuccessorChooser {
     /** What is known about a candidate, best first. */
     enum State {
         READY,
-        /** It runs release 0.5.0 or older. */
+        /** It rejects the question, as when it does not know this member yet. */
         UNKNOWN,
         LAGGING,
         /** It has not answered in time. */

@@ -64,9 +64,8 @@ public final class ClusterIdGuard implements ClusterGuard {
     }
 
     /** Records a probe from a caller that may be a member. */
-    public void recordProbe(Request.PeerIdentity caller, @Nullable Envelope envelope) {
-        peerSeeds.recordProbe(
-                caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
+    public void recordProbe(Request.PeerIdentity caller, Envelope envelope) {
+        peerSeeds.recordProbe(caller, envelope.clusterId(), clusterId(), System.nanoTime());
     }
 
     /** Records the announcement of a member of this cluster that is loading its data. */
@@ -79,16 +78,12 @@ public final class ClusterIdGuard implements ClusterGuard {
         return peerSeeds.starting(System.nanoTime());
     }
 
-    /**
-     * Returns why a request is not addressed to this member, or null if it is. Probes and status requests always pass.
-     *
-     * @param envelope null from a caller of release 0.2.0 or older
-     */
-    public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
-        if (envelope != null && request instanceof Request.Starting) { // its sender cannot know the incarnations yet
+    /** Returns why a request is not addressed to this member, or null if it is. Probes and status requests always pass. */
+    public @Nullable String refusal(Request request, Envelope envelope) {
+        if (request instanceof Request.Starting) { // its sender cannot know the incarnations yet
             return PeerMessagePolicy.refusal(envelope.addressee(), clusterId(), envelope);
         }
-        return envelope == null || request instanceof Request.Probe || request instanceof Request.Status
+        return request instanceof Request.Probe || request instanceof Request.Status
                 ? null
                 : PeerMessagePolicy.refusal(self.id(), clusterId(), envelope);
     }

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -28,13 +27,10 @@ public final class PeerDataLimits {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * The interval for followers, and for polling a member of release 0.2.0, which has no budget until it is upgraded.
-     */
+    /** The interval for followers. */
     private static final long SLOW_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** @param bounds null if the member has no budget */
-    private record Report(String member, @Nullable DataBounds bounds, long nanos) {}
+    private record Report(String member, DataBounds bounds, long nanos) {}
 
     private final @Nullable Member self;
     private final MemoryBudget budget;
@@ -62,12 +58,10 @@ public final class PeerDataLimits {
         String member = self == null ? "" : self.name();
         for (Report report : known) {
             DataBounds bounds = report.bounds();
-            if (bounds != null) {
-                peak = Math.min(peak, bounds.peakBytes());
-                if (bounds.limit(surplusBytes) < limit) {
-                    limit = bounds.limit(surplusBytes);
-                    member = report.member();
-                }
+            peak = Math.min(peak, bounds.peakBytes());
+            if (bounds.limit(surplusBytes) < limit) {
+                limit = bounds.limit(surplusBytes);
+                member = report.member();
             }
         }
         return new DataLimit(limit, peak, member);
@@ -77,7 +71,7 @@ public final class PeerDataLimits {
         return budget.use();
     }
 
-    /** Requests another member's memory use; empty if it does not respond or has no budget. */
+    /** Requests another member's memory use; empty if it does not respond. */
     public CompletableFuture<Optional<MemoryUse>> useOf(Member member) {
         return channels.call(member, new Request.Memory(), TIMEOUT)
                 .handle((response, failure) ->
@@ -104,8 +98,7 @@ public final class PeerDataLimits {
                 .filter(member -> !member.equals(self) && !asked.contains(member.id()))
                 .filter(member -> {
                     Report last = reports.get(member.id());
-                    return last == null
-                            || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_NANOS : maxAgeNanos);
+                    return last == null || now - last.nanos() >= maxAgeNanos;
                 })
                 .toList();
         due.forEach(member -> asked.add(member.id()));
@@ -121,8 +114,6 @@ public final class PeerDataLimits {
         asked.remove(member.id());
         if (response instanceof Response.Memory memory) {
             reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
-        } else if (ResponseMapper.isNotUnderstood(response)) {
-            reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
         }
         update();
     }

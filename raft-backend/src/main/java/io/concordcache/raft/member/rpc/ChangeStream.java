@@ -10,7 +10,6 @@ import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
-import io.concordcache.raft.wire.StreamFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +22,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams the changes of one cache to one client, and queues them while the connection is busy. A filtered stream that has nothing to
+ * Streams the changes of one cache to one client, and queues them while the connection is busy. A stream that has nothing to
  * send leaves the active streams, so that the apply thread does not visit it. Thread-safe.
  */
 final class ChangeStream implements ChangeListener {
@@ -170,8 +169,7 @@ final class ChangeStream implements ChangeListener {
     }
 
     private boolean isIdle() {
-        return sink.filter() != null
-                && begun
+        return begun
                 && !missed
                 && entryChanges.isEmpty()
                 && waiting.isEmpty()
@@ -204,8 +202,7 @@ final class ChangeStream implements ChangeListener {
 
     @Override
     public Set<Change.Kind> kinds() {
-        StreamFilter filter = sink.filter();
-        return filter == null ? ChangeListener.super.kinds() : filter.kinds();
+        return sink.filter().kinds();
     }
 
     @Override

@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 
-/** Manages the change streams that have no history: those of near caches, of statistics, and of clients up to 0.4.0. */
+/** Manages the change streams that have no history: those of near caches and of statistics. */
 public final class ChangeStreams {
     private static final long MAX_MESSAGE_BYTES = Link.MAX_MESSAGE_BYTES - (8L << 20);
     private static final int CHANGE_OVERHEAD = 1 << 10;
 
-    /** The transports may hold this fraction of the heap's size. gRPC copies to direct memory, which has the same default limit. */
+    /** The transports may hold this fraction of the heap's size. */
     private static final int IN_FLIGHT_DIVISOR = 4;
 
     private final Subscriptions subscriptions;
@@ -34,7 +34,7 @@ public final class ChangeStreams {
     private final EvictionReporter evictions;
     private final ChangeStream.Limits limits;
     private final Set<ChangeStream> all = ConcurrentHashMap.newKeySet();
-    private final Map<Long, ChangeStream> filtered = new ConcurrentHashMap<>();
+    private final Map<Long, ChangeStream> byId = new ConcurrentHashMap<>();
     private volatile long publishedIndex = -1;
 
     public ChangeStreams(
@@ -75,24 +75,20 @@ public final class ChangeStreams {
      * @param check throws once the client is no longer authorized to receive them
      */
     void open(long cacheId, StreamSink sink, Runnable check) {
+        StreamFilter filter = sink.filter();
         ChangeStream stream = new ChangeStream(cacheId, sink, check, limits, backlog.streams());
         consistency.awaitReady(ReadLevel.EVENTUAL);
         consistency.checkNotPartitioned(cacheId);
         CacheStore.Subscription subscription = subscriptions.add(cacheId, stream);
-        StreamFilter filter = sink.filter();
         stream.onClose(() -> {
             all.remove(stream);
             evictions.remove(stream);
-            if (filter != null) {
-                filtered.remove(filter.streamId(), stream);
-            }
+            byId.remove(filter.streamId(), stream);
             subscription.close();
         });
-        if (filter != null) {
-            filtered.put(filter.streamId(), stream);
-            if (filter.countsEvictions()) {
-                evictions.add(stream);
-            }
+        byId.put(filter.streamId(), stream);
+        if (filter.countsEvictions()) {
+            evictions.add(stream);
         }
         all.add(stream);
         stream.check(); // checkAll may have run since the request was authorized
@@ -115,7 +111,7 @@ public final class ChangeStreams {
 
     /** Ignores an unknown stream; its client reconnects when it sees no progress. */
     void reportProgress(Request.Progress request) {
-        ChangeStream stream = filtered.get(request.streamId());
+        ChangeStream stream = byId.get(request.streamId());
         if (stream != null) {
             stream.reportProgress(request, () -> publishedIndex);
             backlog.resume();

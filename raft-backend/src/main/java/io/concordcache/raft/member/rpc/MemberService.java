@@ -10,7 +10,6 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.StreamSink;
-import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
@@ -20,7 +19,6 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +75,7 @@ public final class MemberService implements RpcService.Handler {
     }
 
     @Override
-    public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
+    public @Nullable String refusal(Request request, Envelope envelope, Caller caller) {
         Request.PeerIdentity from = request instanceof Request.Probe probe ? probe.from() : null;
         if (from != null && authorizer.mayJoin(caller, from.self())) { // its responses will be trusted
             guard.recordProbe(from, envelope);
@@ -181,14 +179,8 @@ public final class MemberService implements RpcService.Handler {
         if (request instanceof Request.Releases asked) {
             return new Response.Releases(admin.releases(asked.ids()));
         }
-        if (request instanceof Request.Status asked) {
-            ClusterStatus status = admin.status();
-            if (!asked.wantsActivity()) {
-                status = status.withMembers(status.members().stream()
-                        .map(member -> member.withActivity(null, null, Map.of()))
-                        .toList());
-            }
-            return new Response.Status(asked.wantsClients() ? status : status.withoutClients());
+        if (request instanceof Request.Status) {
+            return new Response.Status(admin.status());
         }
         String what = AuditFormatter.describe(request);
         if (what == null) {

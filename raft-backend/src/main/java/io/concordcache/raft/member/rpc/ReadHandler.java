@@ -5,7 +5,6 @@ import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;
@@ -58,16 +57,12 @@ public final class ReadHandler implements MemberService.RequestHandler {
     public @Nullable Response handle(Request request, Caller caller) {
         if (request instanceof Request.Read read) {
             return read(read);
-        } else if (request instanceof Request.ReadUnderLease kept) {
-            return read(kept);
         } else if (request instanceof Request.ConditionalRead read) {
             return respond(read, reads.getAll(read.cacheId(), read.keys(), ReadLevel.LINEARIZABLE, read.wanted()));
         } else if (request instanceof Request.ResumableLease lease) {
             clients.requireRunning();
             leases.awaitLease();
             return clients.grant(lease, caller);
-        } else if (request instanceof Request.Lease lease) {
-            return clients.grant(lease.client(), lease.lease(), caller);
         } else if (request instanceof Request.InvalidationAck ack) {
             clients.invalidated(ack.lease(), ack.number(), ack.served(), caller);
             return new Response.Done();
@@ -75,13 +70,11 @@ public final class ReadHandler implements MemberService.RequestHandler {
             long acknowledged = reads.acknowledgedIndex();
             return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
         } else if (request instanceof Request.Caches) {
-            return sized(CacheState::definitions); // clients of earlier releases resolve the amendments themselves
+            return sized(CacheState::definitions); // clients resolve the amendments themselves
         } else if (request instanceof Request.SomeCaches some) {
             return sized(state -> select(state, some));
-        } else if (request instanceof Request.Shard asked) {
-            ShardState state = reads.shardState();
-            return new Response.Shard(
-                    asked.wantsDetails() ? state : state.withDetails(ShardState.Details.NONE), replica.newestIndex());
+        } else if (request instanceof Request.Shard) {
+            return new Response.Shard(reads.shardState(), replica.newestIndex());
         } else if (request instanceof Request.Export export) {
             return new Response.Exported(reads.exportSlots(export.partitionId(), export.move(), export.after()));
         } else if (request instanceof Request.AccessSample sample) {
@@ -103,10 +96,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
                     : reads.tryGetAll(read.cacheId(), read.keys(), read.wanted());
             return found == null ? null : respond(read, found);
         }
-        Request.Read read = request instanceof Request.ReadUnderLease kept
-                ? kept.read()
-                : request instanceof Request.Read plain ? plain : null;
-        if (read == null
+        if (!(request instanceof Request.Read read)
                 || read.keys().size() > MAX_INLINE_KEYS
                 || read.level() != ReadLevel.LINEARIZABLE
                 || read.minIndex() > 0) {
@@ -114,32 +104,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
         }
         ReplicaReader.Found all =
                 reads.tryGetAll(read.cacheId(), read.keys(), read.keys().size());
-        if (all == null) {
-            return null;
-        }
-        Response.Entries entries = entriesResponse(read, all.entries(), all.index());
-        return request instanceof Request.ReadUnderLease kept ? registerNearCacheEntries(kept, entries) : entries;
-    }
-
-    /** Registers the client's near-cache entries after the read, which saw everything applied before it. */
-    private Response.LeasedEntries read(Request.ReadUnderLease request) {
-        return registerNearCacheEntries(request, read(request.read()));
-    }
-
-    private Response.LeasedEntries registerNearCacheEntries(Request.ReadUnderLease request, Response.Entries found) {
-        Request.Read read = request.read();
-        List<Boolean> kept = new ArrayList<>(found.entries().size());
-        for (int i = 0; i < found.entries().size(); i++) {
-            Entry entry = found.entries().get(i);
-            kept.add(read.level() == ReadLevel.LINEARIZABLE
-                    && clients.registerRead(
-                            request.lease(),
-                            read.cacheId(),
-                            read.keys().get(i),
-                            found.index(),
-                            entry == null ? Expiry.NEVER : entry.expiresAtMillis()));
-        }
-        return new Response.LeasedEntries(found, kept);
+        return all == null ? null : entriesResponse(read, all.entries(), all.index());
     }
 
     private Response.Entries read(Request.Read read) {

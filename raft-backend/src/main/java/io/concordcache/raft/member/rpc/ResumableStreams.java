@@ -7,7 +7,6 @@ import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.Request;
@@ -85,10 +84,6 @@ public final class ResumableStreams {
     /** Opens a stream; may block. The check throws once the client is no longer authorized. */
     void open(Request.Resume request, StreamSink sink, Runnable check) {
         StreamFilter filter = sink.filter();
-        if (filter == null) {
-            throw new RequestRejectedException(
-                    RequestRejectedException.Reason.NOT_UNDERSTOOD, "a resumable stream needs a filter");
-        }
         consistency.awaitReady(ReadLevel.EVENTUAL);
         consistency.checkNotPartitioned(request.cacheId());
         watches.add(request.cacheId());

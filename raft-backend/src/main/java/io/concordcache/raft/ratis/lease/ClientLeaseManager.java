@@ -36,7 +36,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,26 +168,14 @@ public final class ClientLeaseManager implements LogObserver {
     /** Handles a client's request to get, renew or resume a lease. */
     public Response.LeaseGrant grant(Request.ResumableLease request, Caller caller) {
         localHits.add(Math.max(0, request.localHits()));
-        return grant(
-                request.client(),
-                caller,
-                granting -> granting.renewResumable(request.client(), request.lease(), grantor.nanoTime()));
-    }
-
-    /** Handles the request of a client that cannot resume a lease. */
-    public Response.LeaseGrant grant(String client, long lease, Caller caller) {
-        return grant(client, caller, granting -> granting.renew(client, lease, grantor.nanoTime()));
-    }
-
-    private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeaseGrant> renewal) {
         SubLeases granting = leases;
         if (granting == null || !isGranting() || !ensureMarker(granting)) {
             return new Response.LeaseGrant(SubLeaseGrant.NO_LEASE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = grantor.nanoTime();
-        clients.put(client, new Client(caller, now));
+        clients.put(request.client(), new Client(caller, now));
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
-        SubLeaseGrant granted = renewal.apply(granting);
+        SubLeaseGrant granted = granting.renew(request.client(), request.lease(), grantor.nanoTime());
         Invalidation surplus = granted.surplus();
         return new Response.LeaseGrant(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }

@@ -65,9 +65,6 @@ public final class BlockingRequests {
 
     /** Weaker read levels stay available without a quorum. */
     private static Object kindOf(Request request) {
-        if (request instanceof Request.ReadUnderLease leased) {
-            return kindOf(leased.read());
-        }
         if (request instanceof Request.Keys keys) {
             return List.of(Request.Keys.class, keys.level());
         }

@@ -29,7 +29,7 @@ public final class Caller {
     /** Null if the connection does not support pushed messages. */
     private volatile @Nullable PushChannel telling;
 
-    /** Null for the caller of a gRPC stream. */
+    /** Null for a gRPC caller. */
     private volatile @Nullable Link link;
 
     /** Pushes unsolicited messages to a caller. */
@@ -38,9 +38,9 @@ public final class Caller {
         void push(Response message);
     }
 
-    public Caller(Object address, PeerCertificate peer, @Nullable Token token) {
+    public Caller(Object address, PeerCertificate peer) {
         this.address = String.valueOf(address);
-        this.who = new CallerIdentity(peer, token);
+        this.who = new CallerIdentity(peer, null);
     }
 
     public String address() {
@@ -67,7 +67,7 @@ public final class Caller {
         link = inbound;
     }
 
-    /** Returns whether its link is open; false for the caller of a gRPC stream. */
+    /** Returns whether its link is open; false for a gRPC caller. */
     public boolean isConnected() {
         Link inbound = link;
         return inbound != null && inbound.isOpen();

@@ -3,8 +3,8 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.wire.Request;
 
 /**
- * Tells a client's connection from that of a member or of the status command by its requests, since older clients do not
- * introduce themselves. Only for statistics. One thread records; any may read.
+ * Tells a client's connection from that of a member or of the status command by its requests, since some commands
+ * introduce themselves as clients do. Only for statistics. One thread records; any may read.
  */
 final class ClientDetector {
 

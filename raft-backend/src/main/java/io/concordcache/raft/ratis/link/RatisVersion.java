@@ -33,7 +33,7 @@ public final class RatisVersion {
     private RatisVersion() {}
 
     /**
-     * The check for members, which depend on Ratis internals.
+     * Checks the jars, because members depend on Ratis internals.
      *
      * @throws StartException if a jar has another version; the message names it
      */
@@ -41,14 +41,6 @@ public final class RatisVersion {
         String mismatch = mismatch();
         if (mismatch != null) {
             throw new StartException(mismatch);
-        }
-    }
-
-    /** The check for gRPC streams from older members, which use only public Ratis types: logs a warning if a jar has another version. */
-    public static void warnOnMismatch() {
-        String mismatch = mismatch();
-        if (mismatch != null) {
-            LOG.warn("{}", mismatch);
         }
     }
 

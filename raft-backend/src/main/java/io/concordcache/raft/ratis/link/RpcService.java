@@ -34,14 +34,9 @@ public final class RpcService {
         @Nullable
         Response answerAtOnce(Request request, Caller caller);
 
-        /**
-         * Returns why a request is meant for another cluster or member, or null if it is not. Called first, and must
-         * not block.
-         *
-         * @param envelope null from a caller of release 0.2.0 or older
-         */
+        /** Returns why a request is meant for another cluster or member, or null if it is not. Called first, and must not block. */
         @Nullable
-        String refusal(Request request, @Nullable Envelope envelope, Caller caller);
+        String refusal(Request request, Envelope envelope, Caller caller);
 
         /** Returns the identity of the log, up to every entry that a response may reflect. Must not block. */
         Response.History history();
@@ -66,7 +61,6 @@ public final class RpcService {
         private final Caller caller;
         private final @Nullable Request request;
         private final @Nullable String trace;
-        private final boolean isOlderCaller;
         /** The response, if it needs no handler. */
         private final @Nullable Response known;
 
@@ -80,11 +74,10 @@ public final class RpcService {
             Request read = null;
             String traced = null;
             Response refused = null;
-            Envelope envelope = null;
             try {
                 RequestCodec.DecodedRequest addressed = read(cluster, bytes);
                 traced = addressed.trace();
-                envelope = addressed.envelope();
+                Envelope envelope = envelopeOf(addressed);
                 read = addressed.request();
                 if (read instanceof Request.Token token) {
                     caller.setToken(Token.of(token.text()));
@@ -104,7 +97,6 @@ public final class RpcService {
             }
             request = read;
             trace = traced;
-            isOlderCaller = envelope == null;
             known = refused;
         }
 
@@ -141,7 +133,6 @@ public final class RpcService {
          */
         public @Nullable ByteBuffer answerAtOnce() {
             boolean isRead = request instanceof Request.Read
-                    || request instanceof Request.ReadUnderLease
                     || request instanceof Request.ConditionalRead
                     || request instanceof Request.AbsenceCause
                     || request instanceof Request.CachesProbe
@@ -191,7 +182,7 @@ public final class RpcService {
             pushHistory();
             long bytes = ResponseCodec.sizeBound(response);
             if (bytes == 0) {
-                ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
+                ByteBuffer answer = ResponseCodec.encode(response);
                 if (answer.remaining() > Link.MAX_MESSAGE_BYTES) {
                     return tooLarge(answer.remaining(), Link.MAX_MESSAGE_BYTES);
                 }
@@ -213,7 +204,7 @@ public final class RpcService {
 
         private ByteBuffer encode(Response response, Runnable reserved) {
             release = reserved;
-            return ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
+            return ResponseCodec.encode(response);
         }
 
         /** An oversized frame would make the caller close the connection, failing all its calls in flight. */
@@ -236,7 +227,24 @@ public final class RpcService {
         span.end(answer == null ? failure : ResponseMapper.toException(answer));
     }
 
-    static RequestCodec.DecodedRequest read(String cluster, ByteBuffer bytes) {
+    /** Release 0.7.0 sets up and tests a connection without envelopes. Only older releases omit that of any other request. */
+    private static Envelope envelopeOf(RequestCodec.DecodedRequest decoded) {
+        Envelope envelope = decoded.envelope();
+        if (envelope != null) {
+            return envelope;
+        }
+        Request request = decoded.request();
+        if (request instanceof Request.Token
+                || request instanceof Request.WatchHistory
+                || request instanceof Request.Introduction
+                || request instanceof Request.Relay
+                || request.equals(new Request.Probe(null))) {
+            return Envelope.ANY;
+        }
+        throw new RefusedException(Reason.NOT_UNDERSTOOD, "not understood: " + RequestCodec.RETIRED);
+    }
+
+    private static RequestCodec.DecodedRequest read(String cluster, ByteBuffer bytes) {
         try {
             RequestCodec.DecodedRequest addressed = RequestCodec.decode(bytes);
             if (!addressed.cluster().equals(cluster)) {
@@ -251,7 +259,7 @@ public final class RpcService {
         }
     }
 
-    static final class RefusedException extends RuntimeException {
+    private static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final Reason reason;

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.link.Link;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
@@ -198,8 +199,13 @@ public final class StreamSender {
         }
 
         @Override
-        public @Nullable StreamFilter filter() {
-            return opened.filter();
+        public StreamFilter filter() {
+            StreamFilter filter = opened.filter();
+            if (filter == null) {
+                throw new RequestRejectedException(
+                        RequestRejectedException.Reason.NOT_UNDERSTOOD, "a change stream needs a filter");
+            }
+            return filter;
         }
 
         @Override

@@ -1,13 +1,16 @@
 package io.concordcache.raft.ratis.link;
 
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
-import org.jspecify.annotations.Nullable;
 
 /** The destination of a response stream. Thread-safe; no method blocks. */
 public interface StreamSink {
-    /** Returns the filter of a change stream; null from a caller of release 0.3.0 or older. */
-    @Nullable
+    /**
+     * Returns the filter of a change stream.
+     *
+     * @throws RequestRejectedException if the caller has sent none
+     */
     StreamFilter filter();
     /** Whether the caller reads the entries of changes, and not only their keys. */
     boolean needsValues();

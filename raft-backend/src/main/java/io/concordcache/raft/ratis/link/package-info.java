@@ -1,5 +1,5 @@
 /**
- * A member's port, which links share with gRPC: accepts connections, and serves calls and streams. Also the gRPC streams of releases up to 0.3.0.
+ * A member's port, which links share with gRPC: accepts connections, and serves calls and streams.
  *
  * <p>Internal.
  */

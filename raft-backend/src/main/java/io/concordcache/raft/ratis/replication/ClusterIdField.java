@@ -6,10 +6,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries the sender's cluster id in a Ratis request, as an unknown Protobuf field that Ratis and older releases
- * ignore.
- */
+/** Carries the sender's cluster id in a Ratis request, as an unknown Protobuf field that Ratis ignores. */
 public final class ClusterIdField {
     /** Far from the numbers that Ratis uses. */
     private static final int FIELD = 7800;
@@ -41,9 +38,9 @@ public final class ClusterIdField {
                 .build();
     }
 
-    /** Returns null if the sender runs release 0.2.0 or older. */
-    public static @Nullable ClusterId of(RaftRpcRequestProto request) {
+    /** Returns {@link ClusterId#NONE} if the request has no id. */
+    public static ClusterId of(RaftRpcRequestProto request) {
         List<Long> values = request.getUnknownFields().getField(FIELD).getVarintList();
-        return values.size() < 2 ? null : new ClusterId(values.get(0), values.get(1));
+        return values.size() < 2 ? ClusterId.NONE : new ClusterId(values.get(0), values.get(1));
     }
 }

@@ -252,7 +252,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
 
     private void serve(Socket socket, Socket through, PeerCertificate caller) {
         try {
-            Caller remote = new Caller(socket.getRemoteSocketAddress(), caller, null);
+            Caller remote = new Caller(socket.getRemoteSocketAddress(), caller);
             Link accepted = Link.serve(
                     socket, through, "concord-link", timer, compression, link -> new Connection(link, remote));
             links.put(accepted, remote);

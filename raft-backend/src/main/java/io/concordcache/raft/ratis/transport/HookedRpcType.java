@@ -13,7 +13,6 @@ import io.concordcache.raft.ratis.statemachine.RatisInternals;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
-import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -220,10 +219,9 @@ public final class HookedRpcType implements RpcType {
             long lastTerm = count == 0
                     ? request.getPreviousLog().getTerm()
                     : request.getEntries(count - 1).getTerm();
-            ClusterId leader = ClusterIdField.of(request.getServerRequest());
-            if (leader != null && lastTerm == request.getLeaderTerm()) {
+            if (lastTerm == request.getLeaderTerm()) {
                 try {
-                    guard.following(leader);
+                    guard.following(ClusterIdField.of(request.getServerRequest()));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -193,7 +193,7 @@ public final class RebalanceRound {
         return mayMove.test(view.topology()) ? moveNext(view, mover, epoch) : Progress.NONE;
     }
 
-    /** The command line of release 0.3.0 declares a shard lost that only it cannot reach. */
+    /** Takes back a shard that was declared lost, but responds with its data. */
     private boolean rescue(ClusterView view, SlotMover mover) {
         for (Topology.Shard shard : view.topology().shards()) {
             ShardState state = shard.state() == Topology.State.LOST ? port.probe(shard) : null;

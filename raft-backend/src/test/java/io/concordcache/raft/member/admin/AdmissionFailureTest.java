@@ -32,7 +32,7 @@ class AdmissionFailureTest {
     }
 
     @Test
-    void anOlderLeaderQueuesTheMemberWithoutACode() {
+    void aRefusalWithoutACodeQueuesTheMember() {
         assertThat(AdmissionFailure.isQueued(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", "not added")))
                 .isTrue();
     }

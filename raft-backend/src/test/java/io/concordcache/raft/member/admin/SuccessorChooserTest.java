@@ -49,13 +49,13 @@ class SuccessorChooserTest {
     }
 
     @Test
-    void waitsNeitherForOlderReleasesNorForStoppedMembers() {
-        State older = TransferReadiness.stateOf(
-                new Response.Failed(Response.Failed.Kind.REJECTED, "NOT_UNDERSTOOD", ""), null);
+    void waitsNeitherForRejectingNorForStoppedMembers() {
+        State rejecting =
+                TransferReadiness.stateOf(new Response.Failed(Response.Failed.Kind.REJECTED, "FORBIDDEN", ""), null);
         State stopped = TransferReadiness.stateOf(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", ""), null);
 
-        assertThat(choose(round -> older, State.READY)).isEqualTo(SECOND);
-        assertThat(choose(round -> stopped, older)).isEqualTo(SECOND);
+        assertThat(choose(round -> rejecting, State.READY)).isEqualTo(SECOND);
+        assertThat(choose(round -> stopped, rejecting)).isEqualTo(SECOND);
         assertThat(rounds).isOne();
     }
 

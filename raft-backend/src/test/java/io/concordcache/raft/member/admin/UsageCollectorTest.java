@@ -27,8 +27,8 @@ class UsageCollectorTest {
     }
 
     @Test
-    void anOlderMemberIsUnknown() {
-        answer.complete(new Response.Failed(Response.Failed.Kind.REJECTED, "NOT_UNDERSTOOD", "unknown tag"));
+    void aMemberThatRejectsTheRequestIsUnknown() {
+        answer.complete(new Response.Failed(Response.Failed.Kind.REJECTED, "FORBIDDEN", "no member"));
 
         assertThat(usageOfOther()).isNull();
     }

@@ -10,6 +10,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class ChangeStreamAccessTest {
 
         @Override
         public StreamFilter filter() {
-            return null;
+            return new StreamFilter(1, Set.of(), false);
         }
 
         @Override

@@ -34,15 +34,17 @@ class ChangeStreamsTest {
     private final BufferPool pool = new BufferPool(memory);
     private final ChangeBacklog backlog = new ChangeBacklog(pool.account());
     private final ChangeStream.Limits limits = new ChangeStream.Limits(56 * MB, new Semaphore(56 * MB));
+    private final List<ChangeStream> opened = new ArrayList<>();
     private final ChangeStream feed = open(1, connection);
 
     private ChangeStream open(long cacheId, Connection over) {
-        return open(cacheId, over, null);
+        return open(cacheId, over, new StreamFilter(1, Set.of(Change.Kind.values()), false));
     }
 
     private ChangeStream open(long cacheId, Connection over, StreamFilter filter) {
         over.filter = filter;
         ChangeStream stream = new ChangeStream(cacheId, over, () -> {}, limits, backlog.streams());
+        opened.add(stream);
         stream.activate();
         return stream;
     }
@@ -111,12 +113,12 @@ class ChangeStreamsTest {
 
     private void change(long cacheId, int count, int valueBytes, long index) {
         Entry entry = Entry.of(Bytes.wrap(new byte[valueBytes]), 1, Expiry.NEVER);
-        for (ChangeStream stream : backlog.streams()) {
+        for (ChangeStream stream : opened) {
             for (int i = 0; i < count && stream.cacheId() == cacheId; i++) {
                 stream.changed(new Change(Change.Kind.UPDATED, cacheId, Bytes.EMPTY, entry, entry, index));
             }
-            stream.applied(index, index, clock);
         }
+        backlog.streams().forEach(stream -> stream.applied(index, index, clock));
         backlog.enforce();
     }
 
@@ -130,18 +132,8 @@ class ChangeStreamsTest {
         return connection.messages.get(connection.messages.size() - 1);
     }
 
-    /** The writes of a 0.3.0 client wait for these messages. */
     @Test
-    void aStreamWithoutAFilterReportsEveryLogEntry() {
-        feed.begin(0, 0);
-        change(2, 1, 1, 1);
-        change(2, 1, 1, 2);
-
-        assertThat(connection.messages).extracting(Response.Changes::index).containsExactly(0L, 1L, 2L);
-    }
-
-    @Test
-    void aFilteredStreamIsVisitedOnlyForItsChangesAndForRequestedProgress() {
+    void aStreamIsVisitedOnlyForItsChangesAndForRequestedProgress() {
         Connection quiet = new Connection();
         ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
         Subscriptions subscriptions = new Subscriptions();

@@ -9,10 +9,12 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
+import io.concordcache.raft.wire.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ClientLeaseManagerTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Caller caller = new Caller("test", PeerCertificate.NOBODY, null);
+    private final Caller caller = new Caller("test", PeerCertificate.NOBODY);
 
     @TempDir
     private Path directory;
@@ -47,7 +49,11 @@ class ClientLeaseManagerTest {
     }
 
     private long grant(String client) {
-        return leases.grant(client, SubLeaseGrant.NO_LEASE, caller).lease();
+        return leases.grant(
+                        new Request.ResumableLease(
+                                client, SubLeaseGrant.NO_LEASE, 0, new Request.AccessSample(Map.of())),
+                        caller)
+                .lease();
     }
 
     @Test

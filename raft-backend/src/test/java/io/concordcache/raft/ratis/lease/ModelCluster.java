@@ -235,7 +235,7 @@ final class ModelCluster implements ModelClient.Cluster {
         final ClientLeaseManager clients;
         final ReadLeaseManager own;
         final StableIndexAdvancer advancer;
-        final Caller caller = new Caller("client", PeerCertificate.NOBODY, null);
+        final Caller caller = new Caller("client", PeerCertificate.NOBODY);
 
         volatile Duration marker;
         private volatile long value;

@@ -6,13 +6,15 @@ import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.InsecureServerCredentials;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerCredentials;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -22,6 +24,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.Prot
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -42,11 +45,17 @@ import org.junit.jupiter.api.Timeout;
 class SharedPortShutdownTest {
     private static final int SOCKET_BUFFER_BYTES = 4 << 10;
     private static final int RESPONSE_BYTES = 1 << 20;
+    private static final MethodDescriptor.Marshaller<BytesValue> BYTES =
+            ProtoUtils.marshaller(BytesValue.getDefaultInstance());
+    private static final MethodDescriptor<BytesValue, BytesValue> STREAM = MethodDescriptor.newBuilder(BYTES, BYTES)
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName("test.Service/Stream")
+            .build();
 
     private final EventLoopGroup boss = new NioEventLoopGroup(1);
     private final EventLoopGroup worker = new NioEventLoopGroup(1);
     private final EventLoopGroup clientLoop = new NioEventLoopGroup(1);
-    private final CompletableFuture<StreamObserver<ByteBuffer>> stream = new CompletableFuture<>();
+    private final CompletableFuture<StreamObserver<BytesValue>> stream = new CompletableFuture<>();
     private final PausingNegotiator negotiator = new PausingNegotiator();
     private Server server;
     private ManagedChannel client;
@@ -78,11 +87,11 @@ class SharedPortShutdownTest {
     @Test
     void theServerTerminatesAlthoughAClientDoesNotRead() throws Exception {
         connect(InsecureServerCredentials.create());
-        StreamObserver<ByteBuffer> responses = stream.get();
+        StreamObserver<BytesValue> responses = stream.get();
         CompletableFuture<Void> resume = new CompletableFuture<>();
         clientLoop.execute(resume::join); // a paused process
         try {
-            responses.onNext(ByteBuffer.allocate(RESPONSE_BYTES));
+            responses.onNext(BytesValue.of(ByteString.copyFrom(new byte[RESPONSE_BYTES])));
             worker.submit(() -> {}).sync(); // the socket buffers are now full
 
             server.shutdownNow();
@@ -100,9 +109,9 @@ class SharedPortShutdownTest {
                 .workerEventLoopGroup(worker)
                 .withChildOption(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .channelFactory(() -> new SharedPort(new NoLinks(), false, new SecuritySettings.Limits(6, 5, 1)))
-                .addService(ServerServiceDefinition.builder(GrpcMethod.SERVICE)
+                .addService(ServerServiceDefinition.builder(STREAM.getServiceName())
                         .addMethod(
-                                GrpcMethod.STREAM,
+                                STREAM,
                                 ServerCalls.asyncServerStreamingCall(
                                         (request, responses) -> stream.complete(responses)))
                         .build())
@@ -115,7 +124,7 @@ class SharedPortShutdownTest {
                 .withOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .build();
         var unused = ClientCalls.blockingServerStreamingCall(
-                client.newCall(GrpcMethod.STREAM, CallOptions.DEFAULT), ByteBuffer.allocate(1));
+                client.newCall(STREAM, CallOptions.DEFAULT), BytesValue.getDefaultInstance());
     }
 
     private static final class NoLinks implements SharedPort.LinkAcceptor {

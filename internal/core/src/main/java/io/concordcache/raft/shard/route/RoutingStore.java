@@ -24,8 +24,6 @@ import io.concordcache.raft.store.InstrumentedStore;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreException;
@@ -130,15 +128,8 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         if (!info.definition().isPartitioned() || (known != null && !known.router.isDestroyed())) {
             return;
         }
-        try {
-            if (directory.refreshHome().find(Partition.idOf(info.id())) == null) {
-                return;
-            }
-        } catch (RequestRejectedException e) {
-            if (e.reason() == Reason.NOT_UNDERSTOOD) {
-                return;
-            }
-            throw e;
+        if (directory.refreshHome().find(Partition.idOf(info.id())) == null) {
+            return;
         }
         PartitionedCache cache = new PartitionedCache(info, directory, stamps);
         Objects.requireNonNullElse(partitioned.putIfAbsent(info.id(), cache), cache)
@@ -197,7 +188,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         CacheDefinition definition = create.definition();
         boolean isPartitioned = definition.isPartitioned() && Amendment.of(definition) == null;
         if (isPartitioned) {
-            requireShardSupport(definition.name());
+            var unused = awaitConfirmation(); // a cache of this name may be about to be restored
         }
         Outcome outcome = home.execute(create);
         if (isPartitioned) {
@@ -207,19 +198,6 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
             }
         }
         return outcome;
-    }
-
-    private void requireShardSupport(String cache) {
-        try {
-            var unused = awaitConfirmation(); // a cache of this name may be about to be restored
-        } catch (RequestRejectedException e) {
-            throw e.reason() != Reason.NOT_UNDERSTOOD
-                    ? e
-                    : new RequestRejectedException(
-                            Reason.PARTITIONED,
-                            "the cache '" + cache + "' was not created: partitioned caches need servers of release"
-                                    + " 0.3.0 or newer; upgrade them, and run: concord upgrade finalize");
-        }
     }
 
     /** Returns the home shard's state once it is not suspended, or after an operation timeout. */
