@@ -189,7 +189,6 @@
     <!-- a beta of the next major version, tested in the same way -->
     <hibernate.preview.version>8.0.0.Beta1</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <ignite.version>2.18.0</ignite.version>
     <infinispan.version>16.0.7</infinispan.version>
     <infinispan-annotations.version>16.0.9</infinispan-annotations.version>
     <jackson2.version>2.22.4</jackson2.version>
@@ -198,7 +197,6 @@
     <jakarta-cdi.version>4.1.0</jakarta-cdi.version>
     <hikaricp.version>7.0.2</hikaricp.version>
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jakarta-xml-bind.version>4.0.5</jakarta-xml-bind.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jmh.version>1.37</jmh.version>

@@ -19,10 +19,7 @@
   <modules>
     <module>hazelcast</module>
     <module>infinispan</module>
-    <module>jgroups-raft</module>
-    <module>ignite</module>
     <module>redisson</module>
-    <module>sessions</module>
     <module>objects</module>
     <module>application</module>
   </modules>

@@ -234,7 +234,6 @@ final class BenchmarkDriver implements AutoCloseable {
         SystemUnderTest candidate = cluster.candidate();
         return steps.stream()
                 .filter(step -> !candidate.isLocal() || WorkloadStep.LOCAL.contains(step))
-                .filter(step -> step.work() != OperationType.PUT_ALL || candidate.hasPutAll())
                 .toList();
     }
 

@@ -25,36 +25,10 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
         return new NodeProcess.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);
     }
 
-    /** Configures a standalone server. For Concord this uses the server module. */
-    NodeProcess.Launch server(SystemUnderTest candidate) throws BenchmarkFailedException {
-        return server(candidate, HEAP);
-    }
-
-    /** Like {@link #server(Candidate)}, with the given {@code -Xmx} value. */
-    NodeProcess.Launch server(SystemUnderTest candidate, String heap) throws BenchmarkFailedException {
-        if (candidate != SystemUnderTest.CONCORD) {
-            return member(candidate, heap, List.of());
-        }
-        String classPath = peers.resolveSibling("target").resolve("classes")
-                + File.pathSeparator
-                + built("Concord's server", peers.resolve("../../server"));
-        return new NodeProcess.Launch(candidate.server(), classPath, ServerJvm.OPTIONS, heap, cores);
-    }
-
     /** Configures a client application. */
     NodeProcess.Launch client(SystemUnderTest candidate) throws BenchmarkFailedException {
         return new NodeProcess.Launch(
                 candidate.client(), classPath(candidate), candidate.jvmArguments(HEAP), HEAP, cores);
-    }
-
-    /** Configures a member that stores Spring Session sessions, using an adapter from the sessions module. */
-    NodeProcess.Launch sessions(SystemUnderTest candidate, String adapter) throws BenchmarkFailedException {
-        return new NodeProcess.Launch(
-                "io.concordcache.benchmarks.sessions." + adapter,
-                built("Spring Session", peers.resolve("sessions")),
-                candidate.jvmArguments(HEAP),
-                HEAP,
-                cores);
     }
 
     private String classPath(SystemUnderTest candidate) throws BenchmarkFailedException {

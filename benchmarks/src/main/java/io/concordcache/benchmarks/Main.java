@@ -38,7 +38,6 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --objects       hits with realistic keys and values, in one JVM",
             "  benchmarks/run --hibernate     ordinary reads and writes of Hibernate, beside Ehcache",
             "  benchmarks/run --application   a shop with and without a cache; see its -h",
-            "  benchmarks/run shards          partitioned caches: four shards against one; see shards -h",
             "  benchmarks/run --page          all figures of docs/benchmarks.md, more than an hour",
             "  benchmarks/run --page heap     only these; --page -h lists them",
             "",
@@ -51,22 +50,7 @@ final class Main implements Callable<Integer> {
             SystemUnderTest.INFINISPAN,
             SystemUnderTest.CAFFEINE_REFERENCE,
             SystemUnderTest.CAFFEINE);
-    private static final List<SystemUnderTest> BOTH = List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST);
-    private static final double STALLS_SECONDS = 60;
-    private static final double COSTS_SECONDS = 10;
-    private static final double FRESH_SECONDS = 60;
-    private static final double CLIENTS_SECONDS = 1;
-    private static final double IDLE_SECONDS = 2;
-    private static final int IDLE_ROUNDS = 2;
-    private static final int PAUSED_ROUNDS = 3;
-    private static final double SCALE_SECONDS = 5;
-    private static final double HOT_KEY_SECONDS = 6;
-    private static final double SESSIONS_SECONDS = 3;
     private static final double STALE_SECONDS = 3;
-    private static final double SIZE_SECONDS = 10;
-    private static final int SMALL_ENTRIES = 10_000_000;
-    private static final List<Integer> ENTRIES = List.of(200_000, 2_000_000);
-    private static final List<String> DURABILITIES = List.of("memory", "disk");
     private static final List<Integer> SIZES = List.of(1, 3, 5, 7);
 
     @Option(names = "--quick", description = "measure only the targets, in under ten minutes (default)")
@@ -87,92 +71,10 @@ final class Main implements Callable<Integer> {
     private boolean heap;
 
     @Option(
-            names = "--stalls",
-            description = "Concord's maximum put latency for each durability; twelve runs of a minute, or --seconds")
-    private boolean stalls;
-
-    @Option(
-            names = "--costs",
-            description = "cost of a put across all members, Concord and Hazelcast: thread wake-ups, bytes, CPU time")
-    private boolean costs;
-
-    @Option(
-            names = "--fresh",
-            description = "client put and get latency on three newly started servers, Concord and Hazelcast;"
-                    + " runs for a minute, or --seconds")
-    private boolean fresh;
-
-    @Option(
-            names = "--clients",
-            description = "read benefit and write cost of near caches in clients of three servers, Concord and"
-                    + " Hazelcast; each measurement takes a second, or --seconds")
-    private boolean clients;
-
-    @Option(
-            names = "--idle",
-            description =
-                    "Concord's puts beside 100 idle clients of 50 caches each; each measurement takes two seconds,"
-                            + " or --seconds")
-    private boolean idle;
-
-    @Option(names = "--paused", description = "Concord's puts while a client that holds another key is paused")
-    private boolean paused;
-
-    @Option(
-            names = "--hot-key",
-            description = "throughput of one Bucket4j bucket shared by three members, Concord and Hazelcast;"
-                    + " each measurement takes six seconds, or --seconds")
-    private boolean hotKey;
-
-    @Option(
-            names = "--sessions",
-            description = "Spring Session reads and saves on three members, Concord and Hazelcast, and in a map; each"
-                    + " measurement takes three seconds, or --seconds")
-    private boolean sessions;
-
-    @Option(
             names = "--stale",
             description = "stale reads when slow loads race with removals on three members, for Concord, Hazelcast and"
                     + " Infinispan; each round takes three seconds, or --seconds")
     private boolean stale;
-
-    @Option(
-            names = "--scale",
-            description = "Concord's puts and gets with three members, and after six more have joined; each measurement"
-                    + " takes five seconds, or --seconds")
-    private boolean scale;
-
-    @Option(
-            names = "--size",
-            description = "large caches on three servers, Concord and Hazelcast: fill, puts, bytes to disk, catch-up"
-                    + " and elections; needs 20 GB of memory. Puts run for ten seconds, or --seconds;"
-                    + " with disk nine times as long")
-    private boolean size;
-
-    @Option(
-            names = "--entries",
-            split = ",",
-            paramLabel = "N",
-            description = "with --size: numbers of entries of 1 KB (200000,2000000)")
-    private @Nullable List<Integer> entries;
-
-    @Option(
-            names = "--small-entries",
-            paramLabel = "N",
-            description = "with --size: number of entries of 100 bytes, 0 for none (10000000)")
-    private @Nullable Integer smallEntries;
-
-    @Option(
-            names = "--durability",
-            split = ",",
-            paramLabel = "NAME",
-            description = "with --size: Concord's durabilities (memory,disk)")
-    private @Nullable List<String> durabilities;
-
-    @Option(
-            names = "--busy",
-            description = "with --fresh: repeat the measurement while other processes keep all cores busy")
-    private boolean busy;
 
     @Option(
             names = "--cores",
@@ -238,17 +140,8 @@ final class Main implements Callable<Integer> {
         if (heap && noHeap) {
             throw bad("--heap and --no-heap are mutually exclusive");
         }
-        if (sessions && systems != null) {
-            throw bad("--systems cannot be combined with --sessions");
-        }
         if (stale && systems != null && !StaleReadBenchmark.SYSTEMS.containsAll(systems)) {
             throw bad("--stale takes the systems " + StaleReadBenchmark.SYSTEMS + ", not " + systems);
-        }
-        if (!size && (entries != null || smallEntries != null || durabilities != null)) {
-            throw bad("--entries, --small-entries and --durability require --size");
-        }
-        if (busy && !fresh) {
-            throw bad("--busy requires --fresh");
         }
         List<SystemUnderTest> candidates = systems == null
                 ? full || heap ? List.of(SystemUnderTest.values()) : QUICK
@@ -276,49 +169,12 @@ final class Main implements Callable<Integer> {
                 full && !noSweep);
     }
 
-    private LargeCacheBenchmark.Options sizeOptions() {
-        List<SystemUnderTest> chosen =
-                systems == null ? BOTH : systems.stream().distinct().toList();
-        if (!BOTH.containsAll(chosen)) {
-            throw bad("--size takes the systems " + BOTH + ", not " + chosen);
-        }
-        List<Integer> counts =
-                entries == null ? ENTRIES : entries.stream().distinct().sorted().toList();
-        if (counts.isEmpty() || counts.get(0) < 1) {
-            throw bad("--entries takes numbers from 1, not " + counts);
-        }
-        int small = smallEntries == null ? SMALL_ENTRIES : smallEntries;
-        if (small < 0) {
-            throw bad("--small-entries takes a number from 0, not " + small);
-        }
-        List<String> kinds = durabilities == null
-                ? DURABILITIES
-                : durabilities.stream().distinct().toList();
-        if (!DURABILITIES.containsAll(kinds)) {
-            throw bad("--durability takes memory and disk, not " + kinds);
-        }
-        return new LargeCacheBenchmark.Options(chosen, counts, small, kinds, secondsOr(SIZE_SECONDS));
-    }
-
-    private List<Integer> costSizes() {
-        return members == null ? PutCostBenchmark.MEMBERS : members;
-    }
-
     private CpuAffinity cores(int each, List<Integer> sizes) throws IOException {
-        if (fresh) {
-            throw bad("--cores cannot be combined with --fresh, where systems work at the same time");
-        }
-        if (clients) {
-            throw bad("--cores cannot be combined with --clients, which has more processes than members and a client");
-        }
-        if (idle || paused) {
-            throw bad("--cores cannot be combined with --idle or --paused, which have several clients");
-        }
         if (each < 1) {
             throw bad("--cores takes a number from 1, not " + each);
         }
-        int largest = Collections.max(stalls ? PutStallBenchmark.MEMBERS : costs ? costSizes() : sizes);
-        boolean hasClient = !stalls && !costs && largest > 1;
+        int largest = Collections.max(sizes);
+        boolean hasClient = largest > 1;
         long needed = (long) each * (largest + (hasClient ? 1 : 0));
         CpuAffinity own = CpuAffinity.ofThisMachine(each);
         if (own.all().size() < needed) {
@@ -349,8 +205,8 @@ final class Main implements Callable<Integer> {
         LaunchConfigFactory launcher =
                 new LaunchConfigFactory(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
-        if (stalls || costs || fresh || clients || idle || paused || hotKey || sessions || stale || scale || size) {
-            return figures(launcher, progress);
+        if (stale) {
+            return measureStaleReads(launcher, progress);
         }
         Results results;
         try (BenchmarkDriver driver = new BenchmarkDriver(options, launcher, progress)) {
@@ -369,73 +225,19 @@ final class Main implements Callable<Integer> {
         return results.systems().stream().allMatch(Main::isFine) ? 0 : 1;
     }
 
-    private int figures(LaunchConfigFactory launcher, Consumer<String> progress)
+    private int measureStaleReads(LaunchConfigFactory launcher, Consumer<String> progress)
             throws IOException, InterruptedException {
+        List<SystemUnderTest> chosen = systems == null ? StaleReadBenchmark.SYSTEMS : systems;
+        var benchmark = new StaleReadBenchmark(launcher, chosen, seconds != null ? seconds : STALE_SECONDS, progress);
         try {
-            if (stalls) {
-                keep("puts", List.of(), new PutStallBenchmark(launcher, secondsOr(STALLS_SECONDS), progress).run());
-            } else if (costs) {
-                keep(
-                        "costs",
-                        launcher.peerConfigurations(PutCostBenchmark.SYSTEMS),
-                        new PutCostBenchmark(launcher, secondsOr(COSTS_SECONDS), progress).run(costSizes()));
-            } else if (clients) {
-                keep(
-                        "clients",
-                        launcher.peerConfigurations(BOTH),
-                        new NearCacheBenchmark(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
-            } else if (idle) {
-                int times = rounds != null ? rounds : IDLE_ROUNDS;
-                keep(
-                        "idle",
-                        List.of(),
-                        new IdleClientBenchmark(launcher, times, secondsOr(IDLE_SECONDS), progress).run());
-            } else if (paused) {
-                int times = rounds != null ? rounds : PAUSED_ROUNDS;
-                keep("paused", List.of(), new PausedClientBenchmark(launcher, times, progress).run());
-            } else if (hotKey) {
-                List<SystemUnderTest> chosen = systems == null ? BOTH : systems;
-                keep(
-                        "hot-key",
-                        launcher.peerConfigurations(chosen),
-                        new HotKeyBenchmark(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
-            } else if (sessions) {
-                var benchmark = new SpringSessionBenchmark(launcher, secondsOr(SESSIONS_SECONDS), progress);
-                keep("sessions", benchmark.configurations(), benchmark.run());
-            } else if (stale) {
-                List<SystemUnderTest> chosen = systems == null ? StaleReadBenchmark.SYSTEMS : systems;
-                keep(
-                        "stale",
-                        launcher.peerConfigurations(chosen),
-                        new StaleReadBenchmark(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
-            } else if (size) {
-                keep(
-                        "size",
-                        launcher.peerConfigurations(sizeOptions().systems()),
-                        new LargeCacheBenchmark(launcher, sizeOptions(), progress).run());
-            } else if (scale) {
-                keep("scale", List.of(), new ScaleOutBenchmark(launcher, secondsOr(SCALE_SECONDS), progress).run());
-            } else {
-                keep(
-                        "fresh",
-                        launcher.peerConfigurations(BOTH),
-                        new ColdStartBenchmark(launcher, BOTH, secondsOr(FRESH_SECONDS), progress).run(busy));
-            }
+            FigureTable sheet = FigureTable.now(command, launcher.peerConfigurations(chosen), benchmark.run());
+            Files.writeString(out.resolve("stale.tsv"), sheet.toText());
+            System.out.println(sheet.toMarkdown());
             return 0;
         } catch (BenchmarkFailedException e) {
             System.err.println(e.getMessage());
             return 1;
         }
-    }
-
-    private double secondsOr(double usual) {
-        return seconds != null ? seconds : usual;
-    }
-
-    private void keep(String name, List<String> configurations, List<FigureTable.Figure> figures) throws IOException {
-        FigureTable sheet = FigureTable.now(command, configurations, figures);
-        Files.writeString(out.resolve(name + ".tsv"), sheet.toText());
-        System.out.println(sheet.toMarkdown());
     }
 
     /** A system that is skipped because its external program is missing is not a failure. */

@@ -1,6 +1,5 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.ClientGroup;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.MemberMain;
 import io.concordcache.benchmarks.member.NodeAssignment;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A member process that executes one command at a time. It exits with the driver, even if the driver crashes. */
 public final class NodeProcess implements AutoCloseable {
@@ -44,8 +42,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private static List<String> command(Launch launch, NodeAssignment seat) {
-        List<String> command = new ArrayList<>(launch.host());
-        command.addAll(launch.cores().command(seat.number()));
+        List<String> command = new ArrayList<>(launch.cores().command(seat.number()));
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + launch.heap(),
@@ -59,40 +56,8 @@ public final class NodeProcess implements AutoCloseable {
         return command;
     }
 
-    /**
-     * The JVM configuration of a member.
-     *
-     * @param host a command prefix that runs the JVM on a separate host
-     */
-    record Launch(
-            String subject,
-            String classPath,
-            List<String> jvmArguments,
-            String heap,
-            CpuAffinity cores,
-            List<String> host) {
-        Launch(String subject, String classPath, List<String> jvmArguments, String heap, CpuAffinity cores) {
-            this(subject, classPath, jvmArguments, heap, cores, List.of());
-        }
-
-        /** Returns a copy with additional JVM arguments. */
-        Launch with(List<String> arguments) {
-            List<String> all =
-                    Stream.concat(jvmArguments.stream(), arguments.stream()).toList();
-            return new Launch(subject, classPath, all, heap, cores, host);
-        }
-
-        /** Returns a configuration that runs {@code size} such clients in one JVM. */
-        Launch crowd(int size) {
-            return new Launch(ClientGroup.class.getName(), classPath, jvmArguments, heap, cores, host)
-                    .with(List.of("-D" + ClientGroup.CLIENT + "=" + subject, "-D" + ClientGroup.SIZE + "=" + size));
-        }
-
-        /** Returns a copy with the given host command prefix. */
-        Launch on(List<String> words) {
-            return new Launch(subject, classPath, jvmArguments, heap, cores, words);
-        }
-    }
+    /** The JVM configuration of a member. */
+    record Launch(String subject, String classPath, List<String> jvmArguments, String heap, CpuAffinity cores) {}
 
     private void read() {
         try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {

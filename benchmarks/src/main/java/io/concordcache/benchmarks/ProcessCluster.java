@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** The member processes of one system, and its clients if any. */
+/** The member processes of one system, and its client if any. */
 final class ProcessCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofMinutes(1);
@@ -42,7 +42,6 @@ final class ProcessCluster implements AutoCloseable {
     private final List<Integer> ports;
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
     private volatile @Nullable NodeProcess client;
-    private final List<NodeProcess> moreClients = new CopyOnWriteArrayList<>();
     private final Map<ValueType, String> filled = new EnumMap<>(ValueType.class);
 
     private ProcessCluster(
@@ -63,14 +62,7 @@ final class ProcessCluster implements AutoCloseable {
     static ProcessCluster start(
             LaunchConfigFactory launcher, SystemUnderTest candidate, int members, String heap, List<String> arguments)
             throws BenchmarkFailedException, InterruptedException {
-        return start(launcher, candidate, members, members, launcher.member(candidate, heap, arguments));
-    }
-
-    /** Starts the members and reserves ports so that {@link #grow} can extend the cluster to {@code most} members. */
-    static ProcessCluster start(
-            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
-            throws BenchmarkFailedException, InterruptedException {
-        ProcessCluster cluster = launch(launcher, candidate, members, most, member);
+        ProcessCluster cluster = launch(launcher, candidate, members, launcher.member(candidate, heap, arguments));
         try {
             cluster.await();
             for (NodeProcess node : cluster.nodes) {
@@ -83,25 +75,12 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Starts standalone servers without waiting for them. */
-    static ProcessCluster launchServers(LaunchConfigFactory launcher, SystemUnderTest candidate, int members)
-            throws BenchmarkFailedException {
-        return launchServers(launcher, candidate, members, launcher.server(candidate));
-    }
-
-    /** Like {@link #launchServers(Launcher, Candidate, int)}, with the given JVM configuration. */
-    static ProcessCluster launchServers(
-            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, NodeProcess.Launch server)
-            throws BenchmarkFailedException {
-        return launch(launcher, candidate, members, members, server);
-    }
-
     private static ProcessCluster launch(
-            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
+            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, NodeProcess.Launch member)
             throws BenchmarkFailedException {
         try {
             ProcessCluster cluster = new ProcessCluster(
-                    launcher, candidate, Files.createTempDirectory("concord-benchmarks-"), freePorts(2 * most));
+                    launcher, candidate, Files.createTempDirectory("concord-benchmarks-"), freePorts(members));
             RUNNING.add(cluster);
             try {
                 for (int i = 0; i < members; i++) {
@@ -119,56 +98,25 @@ final class ProcessCluster implements AutoCloseable {
 
     private NodeProcess launch(String name, int number, NodeProcess.Launch launch) throws IOException {
         Path own = Files.createDirectory(directory.resolve(name.replace(' ', '-')));
-        int members = ports.size() / 2;
-        NodeAssignment seat =
-                new NodeAssignment(number, ports.subList(0, members), ports.subList(members, ports.size()), own);
+        NodeAssignment seat = new NodeAssignment(number, ports, own);
         return new NodeProcess(candidate.title() + ", " + name + ",", launch, seat);
     }
 
     /** Waits until all members serve. */
-    void await() throws BenchmarkFailedException, InterruptedException {
+    private void await() throws BenchmarkFailedException, InterruptedException {
         for (NodeProcess node : nodes) {
             node.awaitResponse(START);
         }
     }
 
-    /** Kills a member, deletes its directory and starts it again; see {@link #awaitMember}. */
-    void restartEmpty(int number, NodeProcess.Launch member) throws IOException {
-        nodes.get(number).kill();
-        LeftoverDirectories.delete(directory.resolve("member-" + number));
-        nodes.set(number, launch("member " + number, number, member));
-    }
-
-    /** Waits until a restarted member serves. */
-    void awaitMember(int number) throws BenchmarkFailedException, InterruptedException {
-        nodes.get(number).awaitResponse(START);
-    }
-
-    /** Starts another member and waits until it serves. */
-    void grow(NodeProcess.Launch member) throws BenchmarkFailedException, InterruptedException {
-        try {
-            NodeProcess started = launch("member " + members(), members(), member);
-            nodes.add(started);
-            started.awaitResponse(START);
-            openAll(started);
-        } catch (IOException e) {
-            throw new BenchmarkFailedException(
-                    "another member of " + candidate.title() + " cannot be started: " + e.getMessage());
-        }
-    }
-
     private static void openAll(NodeProcess node) throws BenchmarkFailedException, InterruptedException {
         for (ValueType type : ValueType.values()) {
-            open(node, type);
+            node.ask("open " + type, SHORT);
         }
-    }
-
-    private static void open(NodeProcess node, ValueType type) throws BenchmarkFailedException, InterruptedException {
-        node.ask("open " + type, SHORT);
     }
 
     /** Returns the client process, starting it on first use. */
-    NodeProcess client() throws BenchmarkFailedException, InterruptedException {
+    private NodeProcess client() throws BenchmarkFailedException, InterruptedException {
         NodeProcess known = client;
         if (known != null) {
             return known;
@@ -177,27 +125,11 @@ final class ProcessCluster implements AutoCloseable {
             NodeProcess started = launch("client", members(), launcher.client(candidate));
             client = started;
             started.awaitResponse(START);
-            for (ValueType type : ValueType.values()) {
-                open(started, type);
-            }
+            openAll(started);
             return started;
         } catch (IOException e) {
             throw new BenchmarkFailedException(
                     "a client of " + candidate.title() + " cannot be started: " + e.getMessage());
-        }
-    }
-
-    /** Starts one more client, and opens the cache of strings there. */
-    NodeProcess client(String name, NodeProcess.Launch launch) throws BenchmarkFailedException, InterruptedException {
-        try {
-            NodeProcess started = launch(name, members(), launch);
-            moreClients.add(started);
-            started.awaitResponse(START);
-            open(started, ValueType.STRING);
-            return started;
-        } catch (IOException e) {
-            throw new BenchmarkFailedException(
-                    name + " of " + candidate.title() + " cannot be started: " + e.getMessage());
         }
     }
 
@@ -213,11 +145,6 @@ final class ProcessCluster implements AutoCloseable {
                 socket.close();
             }
         }
-    }
-
-    /** Returns each member's loopback port. */
-    List<Integer> ports() {
-        return ports.subList(0, members());
     }
 
     SystemUnderTest candidate() {
@@ -281,9 +208,6 @@ final class ProcessCluster implements AutoCloseable {
         if (place == WorkloadLocation.ANY) {
             return nodes.get(0);
         }
-        if (place == WorkloadLocation.NEWEST) {
-            return nodes.get(nodes.size() - 1);
-        }
         if (place == WorkloadLocation.CLIENT) {
             return client();
         }
@@ -320,33 +244,9 @@ final class ProcessCluster implements AutoCloseable {
         return all;
     }
 
-    /** Returns the cumulative resource usage of all members. */
-    ResourceUsage usage() throws IOException {
-        return ResourceUsage.of(nodes.stream().map(NodeProcess::pid).toList());
-    }
-
-    /** Returns the cumulative resource usage of all members and clients. */
-    ResourceUsage usageWithClient() throws IOException {
-        return ResourceUsage.of(all().stream().map(NodeProcess::pid).toList());
-    }
-
-    /** Returns the CPU time of all members. */
-    long cpuNanos() {
-        return nodes.stream().mapToLong(NodeProcess::cpuNanos).sum();
-    }
-
-    /** Returns the bytes that all members have written to storage. */
-    long diskBytes() throws IOException {
-        long bytes = 0;
-        for (NodeProcess node : nodes) {
-            bytes += ResourceUsage.diskBytes(node.pid());
-        }
-        return bytes;
-    }
-
     private List<NodeProcess> all() {
         NodeProcess known = client;
-        List<NodeProcess> all = new ArrayList<>(moreClients);
+        List<NodeProcess> all = new ArrayList<>();
         if (known != null) {
             all.add(known);
         }

@@ -2,9 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadResult;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The results of a repeated measurement.
@@ -19,10 +17,6 @@ public record Rounds(List<Double> values) {
 
     public Rounds {
         values = values.stream().sorted().toList();
-    }
-
-    static Rounds of(List<WorkloadResult> results, ToDoubleFunction<WorkloadResult> value) {
-        return new Rounds(results.stream().map(value::applyAsDouble).toList());
     }
 
     public double median() {

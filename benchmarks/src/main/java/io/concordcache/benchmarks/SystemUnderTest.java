@@ -1,16 +1,13 @@
 package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.concord.ConcordClientSubject;
-import io.concordcache.benchmarks.concord.ConcordServerSubject;
 import io.concordcache.benchmarks.concord.ConcordSubject;
 import io.concordcache.benchmarks.local.CaffeineSubject;
 import io.concordcache.benchmarks.local.LocalSubject;
 import io.concordcache.benchmarks.local.MapSubject;
-import io.concordcache.benchmarks.member.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A system under test. */
 public enum SystemUnderTest {
@@ -43,25 +40,6 @@ public enum SystemUnderTest {
             Reads.REPLICA,
             "`REPL_SYNC`, its default TCP stack, ProtoStream, fixed heap. Its native API puts with"
                     + " `IGNORE_RETURN_VALUES`, and reads the local replica by reference, which may be stale"),
-    JGROUPS_RAFT(
-            "jgroups-raft",
-            "jgroups-raft",
-            "io.concordcache.benchmarks.jgroupsraft.JGroupsRaftSubject",
-            "jgroups-raft",
-            "jgroups-raft-",
-            Kind.RAFT,
-            Reads.LATEST,
-            "`ReplicatedStateMachine`, its default stack over TCP, log in memory, fixed heap. Linearizable gets"),
-    IGNITE(
-            "ignite",
-            "Ignite",
-            "io.concordcache.benchmarks.ignite.IgniteSubject",
-            "ignite",
-            "ignite-core-",
-            Kind.CLUSTER,
-            Reads.REPLICA,
-            "`REPLICATED`, `FULL_SYNC`, `ATOMIC`, off-heap, its JVM options, fixed heap. A get reads the local"
-                    + " replica, which may be stale"),
     REDISSON(
             "redisson",
             "Redisson",
@@ -233,11 +211,7 @@ public enum SystemUnderTest {
 
     /** Returns whether entries live on the members' heaps and can be bulk-loaded in reasonable time. */
     boolean isOnHeap() {
-        return program().isEmpty() && this != IGNITE && hasPutAll();
-    }
-
-    boolean hasPutAll() {
-        return this != JGROUPS_RAFT;
+        return program().isEmpty();
     }
 
     /** Returns whether the system is used only for the heap measurement. */
@@ -258,11 +232,6 @@ public enum SystemUnderTest {
         return subject;
     }
 
-    /** Returns the adapter class for a standalone server. */
-    String server() {
-        return this == CONCORD ? ConcordServerSubject.class.getName() : subject;
-    }
-
     /** Returns the adapter class for a client, or an empty string if clients are not measured. */
     String client() {
         return switch (this) {
@@ -270,11 +239,6 @@ public enum SystemUnderTest {
             case HAZELCAST -> "io.concordcache.benchmarks.hazelcast.HazelcastClientSubject";
             default -> "";
         };
-    }
-
-    /** Instantiates the adapter, which must be on this JVM's class path. */
-    public Subject newSubject() throws ReflectiveOperationException {
-        return Class.forName(subject).asSubclass(Subject.class).getConstructor().newInstance();
     }
 
     /** Returns the module under {@code peers}, or an empty string if the system is on the driver's class path. */
@@ -288,16 +252,13 @@ public enum SystemUnderTest {
     }
 
     /**
-     * Returns the JVM arguments for this system with the given {@code -Xmx} value. The manuals of Hazelcast, Infinispan
-     * and Ignite advise a fixed heap size, so all clustered peers get one.
+     * Returns the JVM arguments for this system with the given {@code -Xmx} value. The manuals of Hazelcast
+     * and Infinispan advise a fixed heap size, so all clustered peers get one.
      */
     List<String> jvmArguments(String heap) {
         List<String> arguments = new ArrayList<>(moduleArguments());
         if (this != CONCORD && !isLocal()) {
             arguments.add("-Xms" + heap);
-        }
-        if (this == IGNITE) {
-            arguments.addAll(List.of("-XX:+AlwaysPreTouch", "-Djava.net.preferIPv4Stack=true"));
         }
         if (this == REDISSON_LOCAL) {
             arguments.add("-Dbenchmarks.near=true");
@@ -321,32 +282,6 @@ public enum SystemUnderTest {
                         "java.management/sun.management=ALL-UNNAMED",
                         "--add-opens",
                         "jdk.management/com.sun.management.internal=ALL-UNNAMED");
-            case IGNITE ->
-                Stream.of(
-                                "java.base/jdk.internal.access",
-                                "java.base/jdk.internal.misc",
-                                "java.base/sun.nio.ch",
-                                "java.base/sun.util.calendar",
-                                "java.management/com.sun.jmx.mbeanserver",
-                                "jdk.internal.jvmstat/sun.jvmstat.monitor",
-                                "java.base/sun.reflect.generics.reflectiveObjects",
-                                "jdk.management/com.sun.management.internal",
-                                "java.base/java.io",
-                                "java.base/java.nio",
-                                "java.base/java.net",
-                                "java.base/java.util",
-                                "java.base/java.util.concurrent",
-                                "java.base/java.util.concurrent.locks",
-                                "java.base/java.util.concurrent.atomic",
-                                "java.base/java.lang",
-                                "java.base/java.lang.invoke",
-                                "java.base/java.math",
-                                "java.sql/java.sql",
-                                "java.base/java.time",
-                                "java.base/java.text",
-                                "java.management/sun.management")
-                        .flatMap(opened -> Stream.of("--add-opens", opened + "=ALL-UNNAMED"))
-                        .toList();
             default -> List.of();
         };
     }

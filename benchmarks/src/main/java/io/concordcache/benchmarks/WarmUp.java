@@ -15,11 +15,6 @@ final class WarmUp {
 
     private WarmUp() {}
 
-    /** Returns whether a warm-up of this duration ended at the time limit. */
-    static boolean timedOut(double seconds) {
-        return seconds >= MOST_SLICES * SLICE_SECONDS;
-    }
-
     /** Runs load for about the given time. */
     interface Workload {
         void run(double seconds) throws BenchmarkFailedException, InterruptedException;

@@ -8,8 +8,6 @@ enum WorkloadLocation {
     FOLLOWER,
     /** The first member, for a system without roles. */
     ANY,
-    /** The member that joined last. */
-    NEWEST,
     /** A client application. */
     CLIENT,
     /** All members at once. */

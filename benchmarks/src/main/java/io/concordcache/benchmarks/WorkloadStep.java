@@ -111,13 +111,10 @@ record WorkloadStep(OperationType work, ValueType type, int valueBytes, int thre
 
     String title() {
         String what = switch (work) {
-            case GET, GET_ONE -> type == ValueType.STRING ? "get hit, immutable value" : "get hit, mutable value";
-            case GET_NEXT -> "get of a key that was not read before";
+            case GET -> type == ValueType.STRING ? "get hit, immutable value" : "get hit, mutable value";
             case MIXED -> "99 % gets, 1 % puts, on each member";
             case PUT -> "put";
-            case PUT_UNREAD -> "put of a key that is never read";
             case PUT_ALL -> "putAll of " + OperationType.BATCH;
-            case TAKE, TAKE_TOGETHER -> "take a token from one bucket";
         };
         return what + ", " + threads + (threads == 1 ? " thread" : " threads")
                 + (valueBytes == VALUE_BYTES ? "" : ", " + (valueBytes >> 10) + " KB");

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.benchmarks.member.OperationType;
 import io.concordcache.benchmarks.member.ValueType;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each workload briefly on real member processes. */
 @Tag("slow")
@@ -54,37 +51,6 @@ class BenchmarkDriverIT {
     }
 
     @Test
-    void findsTheLongestPutOfEachDurability() throws Exception {
-        List<FigureTable.Figure> figures = new PutStallBenchmark(
-                        new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), 0.1, said::add)
-                .run();
-        assertThat(figures.stream().map(FigureTable.Figure::row).distinct())
-                .hasSize(12)
-                .allMatch(row -> row.matches("(single node|3 members), `(memory|disk|fsync)`, (1|64) threads?"));
-        assertThat(members()).isEmpty();
-    }
-
-    @Test
-    void measuresNewlyStartedServers(@TempDir Path root) throws Exception {
-        List<FigureTable.Figure> figures =
-                new ColdStartBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 1.5, said::add).run(true);
-        assertThat(figures)
-                .hasSize(24)
-                .allSatisfy(figure -> assertThat(figure.value()).isPositive());
-        assertThat(members()).isEmpty();
-    }
-
-    @Test
-    void measuresNearCacheReadsAndWrites(@TempDir Path root) throws Exception {
-        List<FigureTable.Figure> figures =
-                new NearCacheBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 0.1, said::add).run();
-        assertThat(figures)
-                .hasSizeBetween(13, 14) // the last one needs root
-                .allSatisfy(figure -> assertThat(figure.value()).isPositive());
-        assertThat(members()).isEmpty();
-    }
-
-    @Test
     void findsStaleReadsOnlyWhereLoadsAreNotGuarded() throws Exception {
         LaunchConfigFactory launcher = new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED);
         List<FigureTable.Figure> figures =
@@ -94,13 +60,6 @@ class BenchmarkDriverIT {
                 .extracting(FigureTable.Figure::row)
                 .containsOnly("Concord, cache-aside with `put`");
         assertThat(members()).isEmpty();
-    }
-
-    /** The tests have the server on their own class path. */
-    private static LaunchConfigFactory withServer(Path root) throws IOException {
-        Path target = Files.createDirectories(root.resolve("server/target"));
-        Files.writeString(target.resolve("class-path"), System.getProperty("java.class.path"));
-        return new LaunchConfigFactory(Files.createDirectories(root.resolve("benchmarks/peers")), CpuAffinity.SHARED);
     }
 
     private static SeriesKey series(

@@ -30,18 +30,9 @@ class MainTest {
                 "--rounds many       | 'many'",
                 "--seconds 0         | --seconds takes a number from 0.1 to 600, not 0.0",
                 "--quick --full      | --quick and --full are mutually exclusive",
-                "--busy              | --busy requires --fresh",
-                "--stale --systems ignite | --stale takes the systems [concord, hazelcast, infinispan], not [ignite]",
-                "--entries 5         | --entries, --small-entries and --durability require --size",
-                "--size --entries 0  | --entries takes numbers from 1, not [0]",
-                "--size --small-entries -1 | --small-entries takes a number from 0, not -1",
-                "--size --durability fsync | --durability takes memory and disk, not [fsync]",
-                "--size --systems ignite | --size takes the systems [concord, hazelcast], not [ignite]",
+                "--stale --systems redisson | --stale takes the systems [concord, hazelcast, infinispan], not [redisson]",
                 "--cores 0           | --cores takes a number from 1, not 0",
                 "--cores 9999        | --cores 9999 needs 39996 cores, 9999 for each of 3 members and a client, but there are ",
-                "--costs --cores 9999 | --cores 9999 needs 69993 cores, 9999 for each of 7 members, but there are ",
-                "--fresh --cores 1   | --cores cannot be combined with --fresh",
-                "--clients --cores 1 | --cores cannot be combined with --clients",
                 "--fast              | '--fast'"
             })
     void wrongArguments(String arguments, String message) {

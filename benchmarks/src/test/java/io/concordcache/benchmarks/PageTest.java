@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.benchmarks.FigureTable.Caveat;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.FixedRateWorkload;
 import io.concordcache.benchmarks.member.OperationType;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.WorkloadResult;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -28,7 +26,7 @@ class PageTest {
     private static final FigureTable PUTS = new FigureTable(
             "2026-12-18",
             "2 cores",
-            "benchmarks/run --stalls",
+            "benchmarks/run --stale",
             List.of("Hazelcast 5.7.0: 2 backups"),
             List.of(
                     new Figure("1 member", "puts", 12_100, Unit.PER_SECOND, Caveat.UNSETTLED),
@@ -90,7 +88,7 @@ class PageTest {
                         | 1 member | 12,100/s † | 73.5 µs |
                         | 3 members |  | 390 µs to 423 µs |
 
-                        > `benchmarks/run --stalls`, 2026-12-18, [setup](#setups) 1, 2
+                        > `benchmarks/run --stale`, 2026-12-18, [setup](#setups) 1, 2
                         """) + setups("1. 2 cores\n2. Hazelcast 5.7.0: 2 backups\n"));
     }
 
@@ -229,46 +227,6 @@ class PageTest {
                 .isTrue();
         assertThat(new Rounds(List.of(900.0, 400.0, 200.0, 105.0, 99.0)).isSettled())
                 .isFalse();
-    }
-
-    @Test
-    void showsColdStartResultsSideBySide() {
-        Map<SystemUnderTest, FixedRateWorkload.Result> part = new EnumMap<>(Map.of(
-                SystemUnderTest.CONCORD, new FixedRateWorkload.Result(done(1000, 1000, 2000), done(100)),
-                SystemUnderTest.HAZELCAST, new FixedRateWorkload.Result(done(500), done(200))));
-        assertThat(new FigureTable(
-                                "",
-                                "",
-                                "",
-                                List.of(),
-                                ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
-                        .toMarkdown())
-                .isEqualTo("""
-                        |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |
-                        |---|---|---|---|---|
-                        | put, 0 to 30 s, busy machine | 1.00 µs | 500 ns | 2.00 µs (max) | 500 ns (max) |
-                        | put, 30 to 60 s, busy machine | 1.00 µs | 500 ns | 2.00 µs (max) | 500 ns (max) |
-                        | get, 0 to 30 s, busy machine | 100 ns | 200 ns | 100 ns (max) | 200 ns (max) |
-                        | get, 30 to 60 s, busy machine | 100 ns | 200 ns | 100 ns (max) | 200 ns (max) |
-                        """);
-    }
-
-    @Test
-    void showsClientsWithAndWithoutNearCachesSideBySide() {
-        Map<NearCacheBenchmark.Row, Map<NearCacheBenchmark.Kind, List<Double>>> rounds = new EnumMap<>(Map.of(
-                NearCacheBenchmark.Row.READ_AGAIN,
-                new EnumMap<>(Map.of(
-                        NearCacheBenchmark.Kind.CONCORD, List.of(900.0, 200.0, 300.0),
-                        NearCacheBenchmark.Kind.HAZELCAST, List.of(85_000.0, 80_000.0, 70_000.0))),
-                NearCacheBenchmark.Row.FIRST_READS,
-                new EnumMap<>(Map.of(NearCacheBenchmark.Kind.CONCORD, List.of(60_000.0)))));
-        assertThat(new FigureTable("", "", "", List.of(), NearCacheBenchmark.figures(rounds)).toMarkdown())
-                .isEqualTo("""
-                        |  | Concord | Hazelcast |
-                        |---|---|---|
-                        | get of a key that was read before, 1 thread | 300 ns † | 80.0 µs |
-                        | get of a key that was not read before, 64 threads | 60,000/s † |  |
-                        """);
     }
 
     @Test

@@ -37,15 +37,14 @@ public final class ConcordServerSubject implements Subject {
                 serves.countDown(); // the server prints nothing until it serves
             }
         });
-        boolean inMemory = "memory".equals(System.getProperty(ConcordSubject.DURABILITY));
         String[] arguments = {
             "server",
             "--members",
             members(seat),
             "--member",
             id(seat.number()),
-            inMemory ? "--durability=memory" : "--durability=disk",
-            "--directory=" + (inMemory ? "none" : seat.directory().resolve("data"))
+            "--durability=disk",
+            "--directory=" + seat.directory().resolve("data")
         };
         Method main = Class.forName("io.concordcache.server.Main").getMethod("main", String[].class);
         Thread server = new Thread(() -> run(main, arguments), "server");

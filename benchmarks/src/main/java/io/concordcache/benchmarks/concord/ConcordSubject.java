@@ -9,7 +9,6 @@ import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.store.ClusterAdmin;
 import java.net.URI;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
 import javax.cache.Cache;
@@ -18,15 +17,9 @@ import javax.cache.Caching;
 import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An embedded Concord member. Durability is {@code memory} for a single node and {@code disk} in a cluster, unless the
- * property {@code benchmarks.durability} overrides it.
- */
+/** An embedded Concord member. Durability is {@code memory} for a single node and {@code disk} in a cluster. */
 public final class ConcordSubject implements JCacheSubject {
     static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
-    static final String DURABILITY = "benchmarks.durability";
-    /** The number of voters when more members join later, or null if all members vote. */
-    private static final @Nullable Integer VOTERS = Integer.getInteger("benchmarks.voters");
 
     private @Nullable CacheManager manager;
     private String id = "";
@@ -37,31 +30,13 @@ public final class ConcordSubject implements JCacheSubject {
         id = ConcordServerSubject.id(seat.number());
         alone = seat.members() == 1;
         manager = Caching.getCachingProvider(PROVIDER)
-                .getCacheManager(URI.create(alone ? aloneUri(seat) : uri(seat)), null);
-    }
-
-    private static String aloneUri(NodeAssignment seat) {
-        String durability = System.getProperty(DURABILITY);
-        return "concord:local" + (durability == null ? "" : "?" + storage(seat, durability));
-    }
-
-    private static String storage(NodeAssignment seat, String durability) {
-        String storage = "durability=" + durability;
-        return durability.equals("memory")
-                ? storage
-                : storage + "&directory=" + seat.directory().resolve("data");
+                .getCacheManager(URI.create(alone ? "concord:local" : uri(seat)), null);
     }
 
     private static String uri(NodeAssignment seat) {
-        String members = ConcordServerSubject.members(seat);
-        if (VOTERS != null) {
-            String[] all = members.split(",");
-            members = String.join(",", Arrays.copyOf(all, VOTERS))
-                    + (seat.number() < VOTERS ? "" : "," + all[seat.number()])
-                    + "&members.voters=" + VOTERS;
-        }
-        return "concord:local?members=" + members + "&member=" + ConcordServerSubject.id(seat.number()) + "&"
-                + storage(seat, System.getProperty(DURABILITY, "disk"));
+        return "concord:local?members=" + ConcordServerSubject.members(seat) + "&member="
+                + ConcordServerSubject.id(seat.number()) + "&durability=disk&directory="
+                + seat.directory().resolve("data");
     }
 
     @Override
@@ -100,8 +75,7 @@ public final class ConcordSubject implements JCacheSubject {
         return id.equals(leader) ? Role.LEADER : Role.FOLLOWER;
     }
 
-    /** Returns the cache manager; valid only after start. */
-    public CacheManager manager() {
+    private CacheManager manager() {
         return Objects.requireNonNull(manager, "not started");
     }
 }

@@ -11,13 +11,4 @@ public interface CacheAdapter {
     void put(String key, Object value) throws Exception;
 
     void putAll(Map<String, Object> entries) throws Exception;
-
-    default void clear() {
-        throw new UnsupportedOperationException("this system's cache cannot be cleared");
-    }
-
-    /** Takes a token from the key's bucket in a {@link ValueType#BYTES} cache. Returns false if the bucket is empty. */
-    default boolean take(String key, OperationType how) throws Exception {
-        throw new UnsupportedOperationException("this system does not support buckets");
-    }
 }

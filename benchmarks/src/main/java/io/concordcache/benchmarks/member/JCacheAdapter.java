@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a JCache. Only systems that use this class need JCache on their class path. */
 public final class JCacheAdapter implements CacheAdapter {
     private final Cache<String, Object> cache;
-    private @Nullable Bucket4jBuckets buckets;
 
     /** Wraps a cache. Its declared value type is irrelevant, because all its values have one type. */
     @SuppressWarnings("unchecked")
@@ -40,30 +39,5 @@ public final class JCacheAdapter implements CacheAdapter {
     @Override
     public void putAll(Map<String, Object> entries) {
         cache.putAll(entries);
-    }
-
-    @Override
-    public void clear() {
-        cache.clear();
-    }
-
-    @Override
-    public boolean take(String key, OperationType how) {
-        return how == OperationType.TAKE ? buckets().take(key) : buckets().takeTogether(key);
-    }
-
-    /** The cast is safe because buckets are used only in caches of byte arrays. */
-    @SuppressWarnings("unchecked")
-    private Cache<String, byte[]> bytes() {
-        return (Cache<String, byte[]>) (Cache<String, ?>) cache;
-    }
-
-    private synchronized Bucket4jBuckets buckets() {
-        Bucket4jBuckets known = buckets;
-        if (known == null) {
-            known = new Bucket4jBuckets(bytes());
-            buckets = known;
-        }
-        return known;
     }
 }

@@ -45,10 +45,6 @@ public final class MemberMain {
                         .newInstance(),
                 new GcLog(seat.directory().resolve(GcLog.FILE), 0));
         try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            String relay = System.getProperty(NamespaceRelay.DIRECTORY);
-            if (relay != null) {
-                NamespaceRelay unused = NamespaceRelay.fromPorts(seat.ports(), Path.of(relay));
-            }
             member.subject.start(seat);
             out.println("ok up");
             for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -83,38 +79,14 @@ public final class MemberMain {
             }
             case "fill" -> {
                 ValueType type = ValueType.valueOf(words.get(1));
-                long first = words.size() > 4 ? Long.parseLong(words.get(4)) : 0;
-                WorkloadRunner.fill(
-                        cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
-                yield "";
-            }
-            case "clear" -> {
-                cache(ValueType.valueOf(words.get(1))).clear();
+                WorkloadRunner.fill(cache(type), type, Integer.parseInt(words.get(2)), Long.parseLong(words.get(3)));
                 yield "";
             }
             case "run" -> {
                 WorkloadSpec task = WorkloadSpec.of(line.substring("run ".length()));
                 yield new WorkloadRunner(cache(task.type()), task).run().toLine();
             }
-            case "pace" ->
-                FixedRateWorkload.of(line.substring("pace ".length()))
-                        .run(cache(ValueType.STRING))
-                        .toLine();
-            case "put" ->
-                RepeatedPut.of(line.substring("put ".length()))
-                        .run(cache(ValueType.STRING))
-                        .toLine();
-            case "hold" -> {
-                ((ClientGroup) subject).hold(Integer.parseInt(words.get(1)), words.get(2));
-                yield "";
-            }
-            case "idle" -> {
-                subject.idle(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
-                yield "";
-            }
             case "race" -> race(words.subList(1, words.size()));
-            case "drops" -> String.valueOf(subject.drops());
-            case "status" -> subject.status().toLine();
             case "role" -> subject.role().name();
             case "heap" -> String.valueOf(usedHeap());
             case "compiled" ->

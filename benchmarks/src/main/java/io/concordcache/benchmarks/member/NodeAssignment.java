@@ -10,15 +10,13 @@ import java.util.stream.Collectors;
  *
  * @param number the zero-based member index; for a client, the number of members
  * @param ports one free loopback port per member
- * @param morePorts a second port per member
  * @param directory an existing, empty directory for this member only
  */
-public record NodeAssignment(int number, List<Integer> ports, List<Integer> morePorts, Path directory) {
+public record NodeAssignment(int number, List<Integer> ports, Path directory) {
     public static final String HOST = "127.0.0.1";
 
     public NodeAssignment {
         ports = List.copyOf(ports);
-        morePorts = List.copyOf(morePorts);
     }
 
     public int members() {
@@ -31,15 +29,12 @@ public record NodeAssignment(int number, List<Integer> ports, List<Integer> more
 
     /** Encodes this record as arguments for {@link MemberMain}. */
     public List<String> toArguments() {
-        return List.of(String.valueOf(number), joined(ports), joined(morePorts), directory.toString());
+        return List.of(String.valueOf(number), joined(ports), directory.toString());
     }
 
     public static NodeAssignment of(List<String> arguments) {
         return new NodeAssignment(
-                Integer.parseInt(arguments.get(0)),
-                numbers(arguments.get(1)),
-                numbers(arguments.get(2)),
-                Path.of(arguments.get(3)));
+                Integer.parseInt(arguments.get(0)), numbers(arguments.get(1)), Path.of(arguments.get(2)));
     }
 
     private static String joined(List<Integer> ports) {

@@ -17,21 +17,6 @@ public interface Subject {
         return Role.ANY;
     }
 
-    /** Returns the near-cache invalidations that members have sent so far, or 0 if they do not count them. */
-    default long drops() throws Exception {
-        return 0;
-    }
-
-    /** Returns this client's view of the cluster, for systems that have a leader. */
-    default RaftStatus status() throws Exception {
-        throw new UnsupportedOperationException("there is no leader");
-    }
-
-    /** Replaces the clients of this JVM with this many, each of which reads from this many caches and then stays idle. */
-    default void idle(int clients, int caches) throws Exception {
-        throw new UnsupportedOperationException("there are no idle clients");
-    }
-
     /** Stops anything that would outlive this JVM, which is halted afterwards. */
     default void end() throws Exception {}
 

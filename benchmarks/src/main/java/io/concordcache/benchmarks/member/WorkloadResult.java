@@ -16,24 +16,6 @@ import org.HdrHistogram.Histogram;
  */
 public record WorkloadResult(long operations, long nanos, int batch, Histogram latencies) {
 
-    /** Combines this result with a later one of the same batch size. */
-    public WorkloadResult then(WorkloadResult next) {
-        Histogram both = latencies.copy();
-        both.setAutoResize(true);
-        both.add(next.latencies);
-        return new WorkloadResult(operations + next.operations, nanos + next.nanos, batch, both);
-    }
-
-    /** Returns the operations per second. */
-    public double perSecond() {
-        return operations * 1e9 / nanos;
-    }
-
-    /** Returns the latency at a percentile, in nanoseconds. */
-    public double at(double percentile) {
-        return (double) latencies.getValueAtPercentile(percentile);
-    }
-
     /** Encodes this record as space-separated fields. */
     String toLine() {
         return operations + " " + nanos + " " + batch + " " + encodedLatencies();

@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +23,6 @@ public final class WorkloadRunner {
 
     /** Gets faster than this are timed in batches; otherwise reading the clock would dominate. */
     private static final long FAST_NANOS = 5_000;
-
-    /** {@link OperationType#PUT_UNREAD} does one get per this many puts, cycling through this many keys. */
-    private static final int READ = 50;
-
-    /** The position of {@link OperationType#GET_NEXT}, which carries over between runs. */
-    private static final AtomicLong TURN = new AtomicLong();
 
     private static final AtomicReference<String[]> KEYS = new AtomicReference<>(new String[0]);
 
@@ -67,14 +60,9 @@ public final class WorkloadRunner {
 
     /** Writes all keys, each with a distinct value. */
     public static void fill(CacheAdapter entries, ValueType type, int valueBytes, long keys) throws Exception {
-        fill(entries, type, valueBytes, 0, keys);
-    }
-
-    /** Writes the keys from {@code first} up to {@code keys}, exclusive. */
-    static void fill(CacheAdapter entries, ValueType type, int valueBytes, long first, long keys) throws Exception {
         SplittableRandom random = new SplittableRandom(2);
         int batch = Math.min(OperationType.BATCH, Math.max(1, (1 << 20) / valueBytes));
-        for (long from = first; from < keys; from += batch) {
+        for (long from = 0; from < keys; from += batch) {
             Map<String, Object> some = new HashMap<>();
             for (long i = from; i < Math.min(keys, from + batch); i++) {
                 some.put(key(i), type.make(random, valueBytes));
@@ -142,19 +130,11 @@ public final class WorkloadRunner {
             long end = now + TimeUnit.MILLISECONDS.toNanos(task.millis());
             while (now < end) {
                 switch (task.work()) {
-                    case GET, GET_ONE -> {
+                    case GET -> {
                         now = System.nanoTime();
                         get(batch);
                         now = record(now);
                         operations += batch;
-                    }
-                    case GET_NEXT -> {
-                        String key =
-                                keys[(int) (TURN.getAndIncrement() % Math.max(1, keys.length - OperationType.UNREAD))];
-                        now = System.nanoTime();
-                        get(key);
-                        now = record(now);
-                        operations++;
                     }
                     case MIXED -> {
                         get(99);
@@ -163,26 +143,12 @@ public final class WorkloadRunner {
                         now = System.nanoTime();
                     }
                     case PUT -> now = put(keys[next(keys.length)]);
-                    case PUT_UNREAD -> {
-                        if (operations % READ == 0) {
-                            get(keys[(int) (operations / READ % READ)]);
-                        }
-                        now = put(keys[keys.length - 1 - next(OperationType.UNREAD)]);
-                    }
                     case PUT_ALL -> {
                         Map<String, Object> some = some();
                         now = System.nanoTime();
                         entries.putAll(some);
                         now = record(now);
                         operations += some.size();
-                    }
-                    case TAKE, TAKE_TOGETHER -> {
-                        now = System.nanoTime();
-                        if (!entries.take("bucket", task.work())) {
-                            throw new IllegalStateException("the bucket is empty");
-                        }
-                        now = record(now);
-                        operations++;
                     }
                 }
             }

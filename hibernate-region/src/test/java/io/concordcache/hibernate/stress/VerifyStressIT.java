@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Under the load and the faults of {@link StressIT}, verification reports a wrong hit only if a safeguard is disabled.
  *
  * <p>{@code tests/run verify-stress} runs until a million hits are verified, most of them by multi-loads of changing
- * rows. {@code benchmarks/run --application --verify} measures what verification costs.
+ * rows.
  */
 @Tag("system")
 @Tag("long")

@@ -41,7 +41,6 @@ import picocli.CommandLine.Option;
             "  benchmarks/run --application --smoke",
             "  benchmarks/run --application --columns none,client --phases warm,cold",
             "  benchmarks/run --application --users --states full-load,slow-network --columns client,hazelcast",
-            "  benchmarks/run --application --verify     measures the cost of verifying hits",
             "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
             "  benchmarks/run --page application         also updates the documentation"
         })

@@ -174,7 +174,7 @@ final class Testbed implements AutoCloseable {
         command.addAll(jvmOptions);
         command.addAll(arguments);
         Path directory = Files.createDirectories(data.resolve(name));
-        command.addAll(new NodeAssignment(number, column.ports(), column.ports(), directory).toArguments());
+        command.addAll(new NodeAssignment(number, column.ports(), directory).toArguments());
         return start(name, command);
     }
 

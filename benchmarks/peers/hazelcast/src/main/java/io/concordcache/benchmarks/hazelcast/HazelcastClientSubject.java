@@ -18,10 +18,7 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A Hazelcast JCache client whose caches have the same backup count as the members'. It has a near cache unless the
- * property {@code benchmarks.near} is false.
- */
+/** A Hazelcast JCache client with a near cache. Its caches have the same backup count as the members'. */
 public final class HazelcastClientSubject implements Subject {
     private @Nullable CacheManager manager;
     private int backups;
@@ -33,11 +30,9 @@ public final class HazelcastClientSubject implements Subject {
         seat.ports().forEach(port -> config.getNetworkConfig().addAddress(NodeAssignment.HOST + ":" + port));
         config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
         HazelcastSubject.tune(config.getSerializationConfig());
-        if (Boolean.parseBoolean(System.getProperty("benchmarks.near", "true"))) {
-            for (ValueType type : ValueType.values()) {
-                config.addNearCacheConfig(
-                        new NearCacheConfig(type.name()).setInMemoryFormat(InMemoryFormat.OBJECT)); // the faster format
-            }
+        for (ValueType type : ValueType.values()) {
+            config.addNearCacheConfig(
+                    new NearCacheConfig(type.name()).setInMemoryFormat(InMemoryFormat.OBJECT)); // the faster format
         }
         backups = Math.min(2, seat.ports().size() - 1);
         manager = Caching.getCachingProvider(HazelcastCachingProvider.CLIENT_CACHING_PROVIDER)

@@ -34,11 +34,7 @@ public final class HazelcastSubject implements JCacheSubject {
 
     @Override
     public void start(NodeAssignment seat) {
-        var unused = start(seat, new Config());
-    }
-
-    /** Starts a member, adding the cluster settings to the given configuration. */
-    public HazelcastInstance start(NodeAssignment seat, Config config) {
+        Config config = new Config();
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.logging.type", "none")
                 .setProperty("hazelcast.phone.home.enabled", "false")
@@ -64,7 +60,6 @@ public final class HazelcastSubject implements JCacheSubject {
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
-        return started;
     }
 
     /** Follows the "Performance Tips" of Hazelcast's manual. Members and clients must agree on the byte order. */
