@@ -1,7 +1,10 @@
 package io.concordcache.faults;
 
+import io.concordcache.raft.cluster.Skew;
+import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
+import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -20,7 +23,7 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * A deliberate bug that the checks must detect. An agent removes a safeguard from the product: it stubs out methods
- * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls, field writes and comparisons, makes
+ * (which then return true, 0, null or {@code Long.MAX_VALUE}), removes single calls, field writes and comparisons, makes
  * a method ignore I/O errors, or advances a cursor.
  */
 public enum Canary {
@@ -84,7 +87,11 @@ public enum Canary {
                     List.of("open/cursor+1"),
                     "io/concordcache/raft/member/history/ChangeHistory",
                     List.of("isInLog")),
-            new LateResumeTrial());
+            new LateResumeTrial()),
+    /** The store accepts a load although its key was written after the load began. {@link StaleLoadsIT} exposes it. */
+    UNGUARDED_LOADS(Map.of("io/concordcache/raft/core/WriteHistory", List.of("isUnwrittenSince")), null),
+    /** A transaction neither locks nor removes its keys before it commits. {@code TransactionsIT} exposes it. */
+    NO_SOFT_LOCKS(Map.of("io/concordcache/jcache/operation/CacheUpdate", List.of("removeKey")), null);
 
     private final Map<String, List<String>> guards;
     private final CanaryTrial scenario;
@@ -107,11 +114,16 @@ public enum Canary {
 
     /** Returns the scenario that exposes this bug. */
     CanaryTrial scenario() {
+        if (scenario == null) {
+            throw new IllegalArgumentException("the canary " + ReportText.lower(this) + " runs with: tests/run canary");
+        }
         return scenario;
     }
 
     static List<Canary> all() {
-        return Arrays.stream(values()).filter(each -> each != NONE).toList();
+        return Arrays.stream(values())
+                .filter(each -> each != NONE && each.scenario != null)
+                .toList();
     }
 
     static Canary parse(String text) {
@@ -119,7 +131,12 @@ public enum Canary {
                 .filter(each -> ReportText.lower(each).equals(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown canary " + text + "; expected one of "
-                        + Arrays.stream(values()).map(ReportText::lower).collect(Collectors.joining(", "))));
+                        + all().stream().map(ReportText::lower).collect(Collectors.joining(", "))));
+    }
+
+    /** Returns the JVM option that applies this canary to a process with the tests' class path. The agent's jar goes into the directory. */
+    public String agentOption(Path directory) throws IOException {
+        return "-javaagent:" + Skew.agent(Agent.class, directory) + "=" + name();
     }
 
     /** The Java agent that removes the safeguards. */
@@ -261,6 +278,7 @@ public enum Canary {
         switch (type.getSort()) {
             case Type.VOID -> {}
             case Type.BOOLEAN -> method.visitInsn(Opcodes.ICONST_1);
+            case Type.INT -> method.visitInsn(Opcodes.ICONST_0);
             case Type.LONG -> method.visitLdcInsn(Long.MAX_VALUE);
             default -> method.visitInsn(Opcodes.ACONST_NULL);
         }

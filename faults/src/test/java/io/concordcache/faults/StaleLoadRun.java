@@ -5,6 +5,7 @@ import io.concordcache.hibernate.stress.PostgreSql;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.core.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class StaleLoadRun implements AutoCloseable {
     private int faults;
 
     /** @param databaseDirectory empty, and within reach of the user {@code nobody} */
-    StaleLoadRun(Path output, Path databaseDirectory, long seed) throws IOException {
+    StaleLoadRun(Path output, Path databaseDirectory, long seed, Canary canary) throws IOException {
         Commands.check();
         if (!PostgreSql.isInstalled()) {
             throw new IllegalStateException("this test needs PostgreSQL (Debian: apt-get install postgresql)");
@@ -58,7 +59,7 @@ final class StaleLoadRun implements AutoCloseable {
         this.plan = new FaultPlan(seed, KINDS, RunMode.QUICK.longestMillis(), RunMode.QUICK.longestStopMillis());
         this.ledgerFile = work.resolve("ledger");
         this.ledger = new SharedVersionLedger(ledgerFile);
-        this.nodes = new NodeProcesses(work, logs, 3, 1, 1, seed, Canary.NONE, System.nanoTime());
+        this.nodes = new NodeProcesses(work, logs, 3, 1, 1, seed, canary, System.nanoTime());
         this.injector = new FaultInjector(nodes, (from, until) -> {});
         int host = nodes.otherHosts().get(0);
         String address = nodes.network().member(host).host();
@@ -78,15 +79,14 @@ final class StaleLoadRun implements AutoCloseable {
         return faults;
     }
 
-    /** Starts the cluster, and the applications once it has this feature level. */
-    void start(int level) {
+    /** Starts the cluster, and then the applications. */
+    void start() {
         for (String id : nodes.members()) {
             nodes.set(id, "read-lease", ReadLeaseOption.SHORT.text());
-            nodes.set(id, "feature-level", String.valueOf(level));
         }
         injector.restart(nodes.members());
         injector.restart(nodes.clients());
-        nodes.all().forEach(id -> awaitAnswer(id, "feature-level", "level " + level));
+        nodes.all().forEach(id -> awaitAnswer(id, "feature-level", "level " + FeatureLevel.LATEST));
         awaitApplications();
     }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.faults.loads.SharedVersionLedger.Count;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
@@ -38,9 +37,9 @@ class StaleLoadsIT {
     @Test
     void noReadIsStale() throws IOException {
         SharedVersionLedger ledger;
-        try (StaleLoadRun run = newRun("guarded")) {
+        try (StaleLoadRun run = newRun("guarded", Canary.NONE)) {
             ledger = run.ledger();
-            run.start(FeatureLevel.LATEST);
+            run.start();
             run.injectUntil(
                     () -> (run.faults() >= FAULTS
                                     && ledger.total(Count.READS) >= READS
@@ -74,9 +73,9 @@ class StaleLoadsIT {
     @Tag("long")
     @Tag("canary")
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
-        try (StaleLoadRun run = newRun("canary")) {
+        try (StaleLoadRun run = newRun("canary", Canary.UNGUARDED_LOADS)) {
             SharedVersionLedger ledger = run.ledger();
-            run.start(FeatureLevel.INITIAL);
+            run.start();
 
             await().atMost(CANARY_LIMIT)
                     .untilAsserted(() -> assertThat(ledger.total(Count.STALE))
@@ -85,9 +84,9 @@ class StaleLoadsIT {
         }
     }
 
-    private StaleLoadRun newRun(String name) throws IOException {
+    private StaleLoadRun newRun(String name, Canary canary) throws IOException {
         Path output = Path.of("target", "faults", "stale-loads", name).toAbsolutePath();
         System.out.println("-Dstale.seed=" + SEED + ", logs in " + output);
-        return new StaleLoadRun(output, databaseDirectory, SEED);
+        return new StaleLoadRun(output, databaseDirectory, SEED, canary);
     }
 }

@@ -11,6 +11,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.StoreRole;
@@ -253,7 +254,7 @@ class CacheReportTest {
 
     @Test
     void namesBypassesOtherMappingsOutdatedQueriesAndOutages() {
-        try (OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis))) {
+        try (OutageStore store = new OutageStore(new LocalStore(System::currentTimeMillis))) {
             SessionFactory app = open(Map.of("store", store));
             warm(app, Price.class);
             assertThat(find(open(Map.of("store", store, "invalidate-only", "true")), Price.class)

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ChildSessionTest {
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final List<String> committedWhenLocked = new ArrayList<>();
     private SessionFactory a;
     private SessionFactory b;

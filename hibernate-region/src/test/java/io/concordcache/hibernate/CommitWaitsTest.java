@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -89,7 +90,7 @@ class CommitWaitsTest {
     private final Databases database = new Databases();
     private final AtomicLong clock = new AtomicLong(1_000_000);
     private final AtomicLong ids = new AtomicLong(100);
-    private final CacheStore local = Stores.local(clock::get);
+    private final CacheStore local = new LocalStore(clock::get);
     private final List<SessionFactory> factories = new ArrayList<>();
 
     /** An asynchronous command reaches the store when the result completes normally. */

@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +75,7 @@ class CouplingCheckTest {
         public void run() {
             try (SessionFactory factory = new Databases()
                     .open(
-                            Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis)),
+                            Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)),
                             Item.class)) {
                 factory.inTransaction(session -> session.persist(new Item(1, "new")));
                 assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();

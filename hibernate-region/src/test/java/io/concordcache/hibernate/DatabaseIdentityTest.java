@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A value is served only for the database that it was read from. */
 class DatabaseIdentityTest {
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final Databases database = new Databases();
 
     private SessionFactory open(Databases on, Map<String, String> more) {

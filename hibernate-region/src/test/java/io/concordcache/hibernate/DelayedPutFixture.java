@@ -75,7 +75,7 @@ final class DelayedPutFixture implements AutoCloseable {
         Databases database = new Databases();
         Gate gate = new Gate();
         if (cache == RacesTest.Cache.CONCORD) {
-            LocalStore store = Stores.local(System::currentTimeMillis);
+            LocalStore store = new LocalStore(System::currentTimeMillis);
             return new DelayedPutFixture(
                     database.open(concord(new SlowStore(store, gate))), database.open(concord(store)), gate);
         }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
@@ -50,7 +51,7 @@ class EagerCollectionTest {
     @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no findMultiple
     void theLookupsOfAMultipleFindGrowLinearly() {
         AtomicLong lookups = new AtomicLong();
-        CacheStore store = new ForwardingStore(Stores.local(System::currentTimeMillis)) {
+        CacheStore store = new ForwardingStore(new LocalStore(System::currentTimeMillis)) {
             @Override
             void beforeCall() {
                 lookups.incrementAndGet();

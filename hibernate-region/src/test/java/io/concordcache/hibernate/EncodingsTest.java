@@ -65,7 +65,7 @@ class EncodingsTest {
 
     @BeforeAll
     static void open() {
-        LocalStore store = Stores.local(System::currentTimeMillis);
+        LocalStore store = new LocalStore(System::currentTimeMillis);
         factory = new Databases()
                 .open(
                         Map.of(

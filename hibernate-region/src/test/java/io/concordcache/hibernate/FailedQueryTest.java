@@ -4,6 +4,7 @@ import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ class FailedQueryTest {
 
     @Test
     void theRowsBeforeAFailureAreNotCached() {
-        try (CacheStore store = Stores.local(() -> 1_000_000);
+        try (CacheStore store = new LocalStore(() -> 1_000_000);
                 SessionFactory factory = new Databases()
                         .open(
                                 Map.of(

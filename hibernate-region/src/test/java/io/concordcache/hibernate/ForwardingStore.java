@@ -131,11 +131,6 @@ public class ForwardingStore implements CacheStore {
     }
 
     @Override
-    public int featureLevel(long cacheId) {
-        return store.featureLevel(cacheId);
-    }
-
-    @Override
     public CacheInfo cache(String name, ReadLevel level) {
         beforeCall();
         return store.cache(name, level);

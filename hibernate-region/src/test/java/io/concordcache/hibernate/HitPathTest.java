@@ -27,6 +27,7 @@ import io.concordcache.hibernate.HitEntities.Scan;
 import io.concordcache.hibernate.HitEntities.Stamp;
 import io.concordcache.hibernate.HitEntities.Town;
 import io.concordcache.hibernate.HitEntities.Vehicle;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import java.sql.SQLException;
 import java.util.List;
@@ -49,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HitPathTest {
     private static SessionFactory open(Class<?>... types) {
         return new Databases()
-                .open(Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis)), types);
+                .open(Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)), types);
     }
 
     private static SessionFactory openWith(Object row) {

@@ -49,7 +49,7 @@ class LazyAttributesTest {
         Class<?> type = loader.loadClass(Letter.class.getName());
         Object letter =
                 type.getConstructor(long.class, String.class, String.class).newInstance(1L, "greeting", "hello");
-        try (LocalStore store = Stores.local(System::currentTimeMillis);
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 SessionFactory factory = open(store, loader, type, structured)) {
             factory.inTransaction(session -> session.persist(letter));
             factory.getCache().evictAllRegions();

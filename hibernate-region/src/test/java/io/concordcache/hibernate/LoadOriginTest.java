@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
+import io.concordcache.raft.local.LocalStore;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -122,7 +123,7 @@ class LoadOriginTest {
     static void open() {
         factory = new Databases()
                 .open(
-                        Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis)),
+                        Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)),
                         Post.class,
                         Label.class,
                         Colour.class,

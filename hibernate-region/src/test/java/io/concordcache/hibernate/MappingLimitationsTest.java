@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Column;
@@ -202,7 +203,7 @@ class MappingLimitationsTest {
     }
 
     private final Map<String, ?> cached =
-            Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis));
+            Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
 
     private static List<String> answers(Map<String, ?> settings, Class<?>... types)
             throws ReflectiveOperationException {
@@ -235,7 +236,7 @@ class MappingLimitationsTest {
 
     /** Persists a new instance of the first type, and reads it repeatedly. */
     static void assertSameAnswers(Class<?>... types) throws ReflectiveOperationException {
-        assertThat(answers(Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis)), types))
+        assertThat(answers(Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)), types))
                 .isEqualTo(answers(
                         Map.of(
                                 "hibernate.cache.use_second_level_cache",

@@ -102,7 +102,7 @@ class OlderRegionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.4.0", "0.5.0"})
     void entriesAreReadOrReplacedUnderTheirKeys(String release) throws IOException {
-        try (LocalStore store = Stores.local(System::currentTimeMillis);
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 SessionFactory factory = open(store)) {
             List<GoldenEntry> golden = golden(store, release);
             for (GoldenEntry entry : golden) {

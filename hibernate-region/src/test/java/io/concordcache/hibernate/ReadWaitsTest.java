@@ -10,6 +10,7 @@ import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -203,7 +204,7 @@ class ReadWaitsTest {
     }
 
     private CacheStore local() {
-        return new HoldingStore(closedLater(Stores.local(System::currentTimeMillis)));
+        return new HoldingStore(closedLater(new LocalStore(System::currentTimeMillis)));
     }
 
     private CacheStore client() throws IOException {
@@ -304,7 +305,7 @@ class ReadWaitsTest {
 
     @Test
     void onASingleNodeAllThreadsHitAQueuedLoad() throws SQLException {
-        open(closedLater(Stores.local(System::currentTimeMillis)));
+        open(closedLater(new LocalStore(System::currentTimeMillis)));
         factory.inTransaction(session -> {
             session.find(VersionedItem.class, 1L);
             assertThat(second.run(this::name)).isZero();
@@ -687,7 +688,7 @@ class ReadWaitsTest {
 
     @Test
     void aClosedFactoryLeavesNoUnlockBehind() throws SQLException {
-        open(new HoldingStore(closedLater(Stores.local(System::currentTimeMillis)), Duration.ofMillis(50)));
+        open(new HoldingStore(closedLater(new LocalStore(System::currentTimeMillis)), Duration.ofMillis(50)));
         commitAndHoldUnlocks(1, this::rename);
 
         factory.close();

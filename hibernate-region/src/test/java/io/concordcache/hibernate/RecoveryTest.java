@@ -43,7 +43,7 @@ class RecoveryTest {
     private static final String REGION = "hibernate:" + Item.class.getName();
 
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final OutageStore cut = new OutageStore(store);
     private final List<SessionFactory> factories = new ArrayList<>();
     private String lockTimeout = "60s";

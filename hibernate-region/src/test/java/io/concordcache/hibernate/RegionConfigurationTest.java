@@ -82,7 +82,7 @@ class RegionConfigurationTest {
 
     private SessionFactory open(String query, Map<String, ?> properties) {
         if (store == null) {
-            store = Stores.local(System::currentTimeMillis);
+            store = new LocalStore(System::currentTimeMillis);
             opened.push(store);
         }
         Map<String, Object> all = new HashMap<>(properties);
@@ -174,7 +174,7 @@ class RegionConfigurationTest {
 
     @Test
     void anUpgradeDropsNoEntry() {
-        store = Stores.local(System::currentTimeMillis);
+        store = new LocalStore(System::currentTimeMillis);
         opened.push(store);
         store.execute(new Command.CreateCache(new CacheDefinition(
                 ITEMS,
@@ -191,20 +191,6 @@ class RegionConfigurationTest {
 
         open("", Map.of("max-entries", "6"));
         assertThat(definition(ITEMS).maxEntries()).isEqualTo(10_000);
-    }
-
-    @Test
-    void belowFeatureLevel2EachStartWarnsOfAChangedTtl() {
-        store = new LocalStore(System::currentTimeMillis); // stays at level 1
-        opened.push(store);
-        open("", Map.of(REGION + ".time-to-live", "1h"));
-        try (LogLines log = new LogLines(BaseRegion.class.getName())) {
-            open("", Map.of(REGION + ".time-to-live", "5m"));
-            open("", Map.of(REGION + ".time-to-live", "5m"));
-            assertThat(log.all())
-                    .filteredOn(line -> line.contains("upgrade finalize"))
-                    .hasSize(2);
-        }
     }
 
     @Test

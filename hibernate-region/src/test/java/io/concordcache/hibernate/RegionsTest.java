@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests mixed regions, structured entries, prefixes, and multiple session factories. */
 class RegionsTest {
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final List<SessionFactory> opened = new ArrayList<>();
 
     @Entity(name = "Article")

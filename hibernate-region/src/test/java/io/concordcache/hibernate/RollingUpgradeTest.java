@@ -49,7 +49,7 @@ class RollingUpgradeTest {
             """;
 
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @TempDir

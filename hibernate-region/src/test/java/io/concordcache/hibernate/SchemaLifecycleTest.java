@@ -37,7 +37,7 @@ class SchemaLifecycleTest {
         long item = 1;
     }
 
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
 
     private static StandardServiceRegistryBuilder registry() {
         return new StandardServiceRegistryBuilder()

@@ -52,7 +52,7 @@ class SessionStateTest {
         Item other;
     }
 
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final SessionFactory factory =
             new Databases().open(Map.of("hibernate.cache.concord.store", store), Item.class, Shelf.class);
 

@@ -26,7 +26,7 @@ class SettingsChangeTest {
     private static final String MAX_ENTRIES = RegionSettings.PREFIX + "max-entries";
 
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final List<SessionFactory> opened = new ArrayList<>();
 
     private SessionFactory open(Map<String, ?> more, Class<?>... entities) {

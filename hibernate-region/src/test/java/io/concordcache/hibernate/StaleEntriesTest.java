@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Regression tests for transactions that left stale entries in the cache. */
 class StaleEntriesTest {
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private SessionFactory factory;
 
     /** A store on which evictions after the commit fail. */

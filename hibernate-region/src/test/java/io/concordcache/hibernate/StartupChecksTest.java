@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The cache is active and complete, or startup says so. */
 @Tag("each-version")
 class StartupChecksTest {
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
 
     @Entity(name = "Offer")
     @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

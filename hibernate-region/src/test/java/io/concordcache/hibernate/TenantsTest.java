@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Tests multi-tenancy with a database per tenant and with a discriminator column. */
 @Tag("each-version")
 class TenantsTest {
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private SessionFactory a;
     private SessionFactory b;
 

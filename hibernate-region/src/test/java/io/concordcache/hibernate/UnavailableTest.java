@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class UnavailableTest {
     private final Databases database = new Databases();
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final OutageStore cut = new OutageStore(store);
     private SessionFactory behind;
     private SessionFactory other;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @WithoutReadTimeout
 @Tag("slow")
 class UnchangedDataTest {
-    private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
+    private final OutageStore store = new OutageStore(new LocalStore(System::currentTimeMillis));
     private final Databases database = new Databases();
 
     @ParameterizedTest

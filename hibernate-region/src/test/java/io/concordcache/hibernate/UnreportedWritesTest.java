@@ -68,7 +68,7 @@ class UnreportedWritesTest {
         int sponsorCount;
     }
 
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final Databases database = new Databases();
 
     private SessionFactory open(Class<?>... entities) {

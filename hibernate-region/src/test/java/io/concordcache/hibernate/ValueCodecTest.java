@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ValueCodecTest {
     private static final int CORRUPTIONS = 5_000;
 
-    private final LocalStore store = Stores.local(System::currentTimeMillis);
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
 
     private List<Bytes> stored() {
         List<Bytes> all = new ArrayList<>();

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
 class VerifyTest {
     private static final String PREFIX = "hibernate.cache.concord.";
 
-    private final LocalStore local = Stores.local(System::currentTimeMillis);
+    private final LocalStore local = new LocalStore(System::currentTimeMillis);
     private final AtomicReference<Runnable> beforeSql = new AtomicReference<>();
     private Databases database;
     private CacheStore store;

@@ -179,7 +179,7 @@ public final class AnnotationSupport {
     }
 
     public long ttlMillis() {
-        return components.updates.ttlMillis();
+        return components.expiry.ttlMillis();
     }
 
     public boolean writesThrough() {
@@ -195,9 +195,9 @@ public final class AnnotationSupport {
         components.statistics.read(1, 0, components.statistics.start());
     }
 
-    public CacheUpdate beginUpdate(long began) {
+    public CacheUpdate beginUpdate() {
         components.checkOpen();
-        return components.updates.begin(began);
+        return new CacheUpdate(components.client, components.expiry, System::nanoTime);
     }
 
     /** See {@link CacheUpdate#remove}. */

@@ -16,7 +16,6 @@ import io.concordcache.jcache.operation.NearCache;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.Refresher;
-import io.concordcache.jcache.operation.UpdatePath;
 import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.config.CacheSettings;
@@ -59,7 +58,7 @@ final class CacheComponents<K, V> {
     final ReadPath.@Nullable HitListener<K> refreshByLoader;
 
     final WritePath<K, V> writes;
-    final UpdatePath updates;
+
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
     final AsyncOperations<K, V> async;
@@ -71,7 +70,7 @@ final class CacheComponents<K, V> {
     private final String name;
     private final ConcordConfiguration<K, V> configuration;
     private final StoreView store;
-    private final ExpiryEvaluator expiry;
+    final ExpiryEvaluator expiry;
     private final AccessExpiry access;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final @Nullable NearCache<K, V> near;
@@ -127,7 +126,7 @@ final class CacheComponents<K, V> {
                 refreshAfter.isZero() ? null : new Refresher<>(client, codec, expiry, refreshAfter, manager.executor());
         refreshByLoader = refresher == null || !reads.mayLoad() ? null : refresher.with(loaderAndWriter);
         writes = new WritePath<>(client, codec, expiry, loaderAndWriter, locks, reads);
-        updates = new UpdatePath(client, expiry);
+
         processors = new ProcessorPath<>(codec, expiry, loaderAndWriter, reads, writes);
         events = new EventDispatcher<>(facade, store, cacheId, codec, manager.executor(), store::followRecreation);
         async = new AsyncOperations<>(this, manager.deferred(), manager.asyncThreads());

@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With read-through, only one thread in this JVM loads a key; other threads that miss it wait for that load and
  * share its result. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any
- * node, after the load began. This requires feature level 2 or higher, as new stores have.
+ * node, after the load began.
  *
  * <p>While the store is full, reads return loaded values without storing them, and a change that the cache writer has
  * accepted removes the entry. Other writes that add data are rejected and leave the entry unchanged.
@@ -541,7 +541,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * meanwhile may remain, and after a failure only some may have been removed. Keys written by an incompatible version of their class
      * cannot be tested, and are removed.
      *
-     * <p>From feature level 2, all loads of this cache that are in flight on any node are refused, whether or not their keys match.
+     * <p>All loads of this cache that are in flight on any node are refused, whether or not their keys match.
      *
      * @param keyPredicate runs in the calling thread; its exceptions are not wrapped
      * @return the number of entries removed

@@ -445,11 +445,6 @@ final class StoreView implements InstrumentedStore {
     }
 
     @Override
-    public int featureLevel(long cacheId) {
-        return store.featureLevel(recreator.id());
-    }
-
-    @Override
     public boolean isPartitioned(long cacheId) {
         return store.isPartitioned(recreator.id());
     }

@@ -149,14 +149,11 @@ class GuaranteesTest {
                         AlteredWhen.WHILE_OPEN));
     }
 
-    /** Below level 3, a reader cannot apply a custom policy. */
     private static boolean isValid(List<Enum<?>> row) {
         boolean hasNoRule = row.contains(Policy.CUSTOM) || row.contains(Policy.ETERNAL);
-        boolean cannotExtend = row.contains(Topology.LEVEL_1) || row.contains(Topology.LEVEL_2);
         return !(hasNoRule && row.contains(Altered.TTL))
                 && !(row.contains(Altered.UNALTERED) && row.contains(AlteredWhen.WHILE_OPEN))
-                && !(row.contains(Topology.SHARDS) && row.contains(Role.MEMBER))
-                && !(cannotExtend && row.contains(Policy.CUSTOM) && row.contains(Role.READER));
+                && !(row.contains(Topology.SHARDS) && row.contains(Role.MEMBER));
     }
 
     @AfterAll
@@ -459,7 +456,7 @@ class GuaranteesTest {
             database.afterRead.set(() -> peer.remove("k"));
             assertThat(has(Source.LOADER, Source.LOADER_AND_WRITER) ? writer.get("k") : writer.get("k", database::load))
                     .isEqualTo(1);
-            assertThat(reader.containsKey("k")).isEqualTo(has(Topology.LEVEL_1));
+            assertThat(reader.containsKey("k")).isFalse();
         }
 
         @Override

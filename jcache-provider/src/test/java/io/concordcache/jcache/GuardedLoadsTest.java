@@ -119,18 +119,18 @@ class GuardedLoadsTest extends RolesFixture {
 
     /** Shows that these tests can detect a stale value. */
     @Test
-    void atFeatureLevel1TheStaleValueStays() {
+    void withAnUnguardedPutTheStaleValueStays() {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
-            Cache<String, Integer> cache = provider.getCacheManager(URI.create("concord:local?feature-level=1"), null)
+            Cache<String, Integer> cache = provider.getCacheManager(URI.create("concord:local"), null)
                     .createCache("c", readThrough().build());
             database.afterRead.set(() -> {
                 database.rows.put("k", 2);
                 cache.remove("k");
             });
 
-            assertThat(List.of(cache.get("k"), cache.get("k"))).containsExactly(1, 1);
-            assertThat(((ConcordCache<String, Integer>) cache).invalidateIf("k"::equals))
-                    .isEqualTo(1);
+            cache.putIfAbsent("k", database.load("k"));
+
+            assertThat(cache.get("k")).isEqualTo(1);
         }
     }
 

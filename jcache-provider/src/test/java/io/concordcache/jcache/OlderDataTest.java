@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.data.domain.Pageable;
@@ -211,10 +211,10 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3", "ca1264cb, 4", "8cfa072e, 4", "eaa78c9f, 4"})
-    void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
+    @MethodSource("commits")
+    void aDirectoryRisesToTheMinimumLevel(String commit) throws IOException {
         unpack(commit);
-        assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
+        assertThat(start().store().admin().status().featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
     }
 
     /**

@@ -4,21 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.cluster.Child;
+import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.member.FreePorts;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreHolder;
-import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.cache.Cache;
@@ -37,7 +45,6 @@ class RollbackTest {
     @TempDir
     private Path root;
 
-    private String serverOptions = "";
     private String address;
     private CacheManager server;
     private CacheManager client;
@@ -46,6 +53,10 @@ class RollbackTest {
     void connect() throws IOException {
         address = FreePorts.address();
         server = start(address, "data");
+        connectClient();
+    }
+
+    private void connectClient() {
         client = provider.getCacheManager(
                 URI.create("concord://" + address + "?operation-timeout=20s"),
                 getClass().getClassLoader());
@@ -60,7 +71,7 @@ class RollbackTest {
     private CacheManager start(String listenAt, String directory) {
         return provider.getCacheManager(
                 URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt
-                        + "&durability=fsync&directory=" + root.resolve(directory) + serverOptions),
+                        + "&durability=fsync&directory=" + root.resolve(directory)),
                 getClass().getClassLoader());
     }
 
@@ -201,22 +212,49 @@ class RollbackTest {
         assertThat(storeOf(client).rollbacks()).isOne();
     }
 
+    /** Lets the previous release write a directory at feature level 3, with one empty cache. */
+    private void createWithoutEpochs(String directory, String cache) {
+        List<String> built = Commands.run("../faults/previous").lines().toList();
+        List<String> command = Jvm.command(
+                "-cp",
+                built.get(built.size() - 1) + "/lib/*",
+                "io.concordcache.server.Main",
+                "server",
+                "--member=one",
+                "--members=one=" + address,
+                "--durability=fsync",
+                "--directory=" + root.resolve(directory),
+                "--feature-level=3");
+        client.close();
+        Child previous = Child.start(command, root.resolve("previous.log"), Map.of());
+        try {
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+                try (CacheStore store =
+                        ShardClients.connect(ClientSettings.of("concord", List.of(Member.parse(address))))) {
+                    assertThat(store.admin().status().featureLevel()).isEqualTo(3);
+                    store.execute(new Command.CreateCache(CacheDefinition.named(cache)));
+                }
+            });
+        } finally {
+            previous.kill();
+        }
+    }
+
     @Test
+    @Tag("system")
     void aCacheThatSurvivedARollbackToBeforeTheEpochsStaysDestroyed() throws IOException {
         server.close();
-        serverOptions = "&feature-level=3";
-        try (CacheManager hidden = start(FreePorts.address(), "upgraded")) {
-            create(hidden, "kept", Integer.class).put("a", 0);
-        }
+        createWithoutEpochs("upgraded", "kept");
         Disks.copy(root.resolve("upgraded"), root.resolve("older"));
-        serverOptions = "&feature-level=4";
-        restartAfter("upgraded", RollbackTest::awaitEpochs);
+
+        restartAfter("upgraded", RollbackTest::beginEpoch);
+        connectClient();
         Cache<String, Integer> kept = client.getCache("kept");
         kept.put("a", 1);
         long rollbacks = storeOf(client).rollbacks();
 
-        restartAfter("older", RollbackTest::awaitEpochs);
-        assertThat(kept.get("a")).isZero();
+        restartAfter("older", RollbackTest::beginEpoch);
+        assertThat(kept.get("a")).isNull();
         assertThat(storeOf(client).rollbacks()).isGreaterThan(rollbacks);
         pollDefinitions(client.unwrap(ConcordCacheManager.class));
 
@@ -235,8 +273,8 @@ class RollbackTest {
         poller.remove(manager);
     }
 
-    private static void awaitEpochs(CacheManager member) {
-        await().until(() -> storeOf(member).shardState().level() >= Epochs.LEVEL);
+    private static void beginEpoch(CacheManager member) {
+
         storeOf(member).execute(new Command.Tick()); // begins an epoch that no other log has
     }
 }

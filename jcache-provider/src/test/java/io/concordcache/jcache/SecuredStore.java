@@ -27,10 +27,7 @@ final class SecuredStore implements AutoCloseable {
     enum Topology {
         SINGLE,
         CLUSTER,
-        SHARDS,
-        LEVEL_3,
-        LEVEL_2,
-        LEVEL_1
+        SHARDS
     }
 
     enum Role {
@@ -73,12 +70,8 @@ final class SecuredStore implements AutoCloseable {
             awaitBalanced();
         } else {
             List<String> addresses = FreePorts.addresses(topology == Topology.CLUSTER ? 3 : 1);
-            String level =
-                    topology.name().startsWith("LEVEL_") ? topology.name().replace("LEVEL_", "&feature-level=") : "";
             List<CacheManager> members = LocalCluster.openMembers(
-                    addresses,
-                    "access.file=" + access + settings(tls) + level,
-                    uri -> provider.getCacheManager(uri, null));
+                    addresses, "access.file=" + access + settings(tls), uri -> provider.getCacheManager(uri, null));
             managers.put(Role.MEMBER, members.get(members.size() - 1));
             clientUri = "concord://" + String.join(",", addresses) + "?caches.default.partitioned=false";
             peer = connect("peer");

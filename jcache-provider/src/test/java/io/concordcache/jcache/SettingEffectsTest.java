@@ -175,10 +175,6 @@ class SettingEffectsTest {
         List<Probe> rest = List.of(
                 new Probe("listen", "127.0.0.1:" + port, (manager, own) -> accepts(port)),
                 new Probe(
-                        "feature-level",
-                        "1",
-                        (manager, own) -> manager.store().admin().status().featureLevel()),
-                new Probe(
                         "memory.max",
                         "32MB",
                         (manager, own) -> own.memory().use().maxBytes() == 32L << 20),

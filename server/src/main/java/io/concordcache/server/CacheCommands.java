@@ -8,7 +8,6 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -211,12 +210,6 @@ final class CacheCommands {
 
         @Override
         void run(RoutingStore store, CacheInfo cache) {
-            if (timeToLive != null
-                    && CacheDefinition.isRegion(cacheName)
-                    && store.admin().status().featureLevel() < FeatureLevel.REGION_TTL) {
-                throw new IllegalArgumentException("the TTL of a Hibernate region cannot change below feature level "
-                        + FeatureLevel.REGION_TTL + "; upgrade all members, then run 'concord upgrade finalize'");
-            }
             Definitions.Changed changed = Definitions.change(
                     store, cache.definition().name(), now -> altered(now, wanted()), CacheAlter::self);
             String what = changed.what();

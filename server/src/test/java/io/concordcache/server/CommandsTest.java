@@ -123,35 +123,15 @@ class CommandsTest {
     }
 
     @Test
-    void finalizesAnUpgrade(@TempDir Path directory) throws IOException {
+    void finalizesAClusterAndAltersItsRegions(@TempDir Path directory) throws IOException {
         String address = FreePorts.address();
-        Member old = Member.parse("old=" + address);
-        MemberSettings defaults =
-                MemberSettings.member(Durability.DISK, directory, new ClusterSettings(old, List.of(old), false));
-        try (MemberStore store = MemberStore.start(new MemberSettings(
-                defaults.clusterName(),
-                defaults.durability(),
-                directory,
-                null,
-                defaults.cluster(),
-                defaults.readLease(),
-                defaults.linkCompression(),
-                defaults.security(),
-                defaults.operationTimeout(),
-                defaults.snapshots(),
-                defaults.limits(),
-                1))) {
-            assertThat(run("status --servers " + address)).isZero();
-            assertThat(out())
-                    .containsPattern("feature-level +1")
-                    .containsPattern("features-off +guarded loads.*upgrade finalize");
+        Member sole = Member.parse("sole=" + address);
+        try (MemberStore store = MemberStore.start(
+                MemberSettings.member(Durability.DISK, directory, new ClusterSettings(sole, List.of(sole), false)))) {
             assertThat(run("cache create hibernate:items --servers " + address)).isZero();
             String alter = "cache alter hibernate:items --ttl 5m --servers " + address;
-            assertThat(run(alter)).isNotZero();
-            assertThat(err.toString()).contains("concord upgrade finalize");
 
             assertThat(run("upgrade finalize --yes --servers " + address)).isZero();
-            assertThat(store.loadStamp()).isPositive();
             assertThat(run("status --servers " + address)).isZero();
             assertThat(out())
                     .containsPattern("feature-level +" + FeatureLevel.LATEST)

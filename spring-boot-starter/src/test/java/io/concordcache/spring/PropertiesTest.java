@@ -185,7 +185,7 @@ class PropertiesTest {
                             "CONCORD_SERVER", "a:7800",
                             "CONCORD_SERVICE_HOST", "10.0.0.1",
                             "CONCORD_PORT", "tcp://10.0.0.1:7800",
-                            "CONCORD_FEATURE_LEVEL", "1",
+                            "CONCORD_FEATURE_LEVEL", "4",
                             "CONCORD_OPERATIONTIMEOUT", "7s",
                             "CONCORD_ANNOTATIONS_ON_UNAVAILABLE", "fail"));
             assertThat(log.messages()).singleElement().asString().contains("CONCORD_SERVER ", "CONCORD_SERVERS");

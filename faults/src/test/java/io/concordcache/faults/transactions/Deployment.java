@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
+import io.concordcache.faults.Canary;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.member.LocalCluster;
@@ -41,6 +42,7 @@ final class Deployment implements AutoCloseable {
     private final Framework framework;
     private final String databaseUrl;
     private final Path output;
+    private String agent;
     private final List<Member> shards = LocalCluster.freeMembers("home", "second");
     private final List<Process> processes = new ArrayList<>();
     private final Map<Integer, Child> applications = new HashMap<>();
@@ -52,17 +54,12 @@ final class Deployment implements AutoCloseable {
         this.output = Files.createDirectories(output);
     }
 
-    void start(int featureLevel) throws IOException {
+    void start(Canary canary) throws IOException {
+        agent = canary.agentOption(output);
         Path settings = Files.writeString(
                 output.resolve("concord.yaml"), "caches: {'*" + PARTITIONED + "': {partitioned: true}}");
         for (Member shard : shards) {
-            concord(
-                    shard.name(),
-                    "server",
-                    "--members=" + shard,
-                    "--member=" + shard.name(),
-                    "--config=" + settings,
-                    "--feature-level=" + featureLevel);
+            concord(shard.name(), "server", "--members=" + shard, "--member=" + shard.name(), "--config=" + settings);
         }
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> concord(
@@ -95,6 +92,7 @@ final class Deployment implements AutoCloseable {
     void startApplications(int... numbers) {
         List<String> command = Jvm.command(
                 "-Xmx256m",
+                agent,
                 "-Dshop.servers=" + shards.get(0).address(),
                 "-Dshop.database=" + databaseUrl,
                 "-cp",

@@ -2,11 +2,11 @@ package io.concordcache.faults.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.faults.Canary;
 import io.concordcache.faults.transactions.Call.Read;
 import io.concordcache.faults.transactions.Call.Write;
 import io.concordcache.faults.transactions.Deployment.Framework;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +29,6 @@ class TransactionsIT {
     private static final long SEED = Seeds.of("transactions.seed", 1);
     private static final int ROUNDS = Integer.getInteger("transactions.rounds", 20);
     private static final int KILLS = Integer.getInteger("transactions.kills", 1);
-    private static final int LEVEL_WITHOUT_SOFT_LOCKS = 2;
     private static final Path OUTPUT =
             Path.of("target", "faults", "transactions").toAbsolutePath();
 
@@ -57,7 +56,7 @@ class TransactionsIT {
     void callsReturnWhatTheyCouldWithoutACache(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT));
         try (Deployment deployment = new Deployment(framework, table.url(), output)) {
-            deployment.start(FeatureLevel.LATEST);
+            deployment.start(Canary.NONE);
             Schedules schedules = new Schedules(deployment, table, findings, SEED);
             schedules.runEachForm();
             schedules.runEachPut();
@@ -89,7 +88,7 @@ class TransactionsIT {
     void withoutSoftLocksAKillLeavesAStaleEntry(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT) + "-canary");
         try (Deployment deployment = new Deployment(framework, table.url(), output)) {
-            deployment.start(LEVEL_WITHOUT_SOFT_LOCKS);
+            deployment.start(Canary.NO_SOFT_LOCKS);
             new Schedules(deployment, table, findings, SEED).killAroundCommits(0, List.of(Write.EVICT));
         } finally {
             report(output);

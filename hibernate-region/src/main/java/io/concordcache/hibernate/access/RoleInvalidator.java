@@ -33,7 +33,6 @@ public final class RoleInvalidator {
     private final RoleHandle handle;
     private final boolean hasTenants;
     private final boolean hasMarkers;
-    private final boolean isDeclaredAmbiguous;
     private volatile @Nullable KnownEquality equality;
 
     /** Valid until the schema is read again. */
@@ -55,7 +54,6 @@ public final class RoleInvalidator {
                 && graph.tables().stream()
                         .flatMap(table -> graph.dependenciesOn(table).stream())
                         .anyMatch(each -> each.role().equals(role) && each.hasMarkers());
-        isDeclaredAmbiguous = context.mapping().limitations().hasAmbiguousKeys(role);
     }
 
     public RoleHandle handle() {
@@ -146,7 +144,7 @@ public final class RoleInvalidator {
         return RoleLock.ofIds(spellings.stream().map(context.keys()::suffix).toList());
     }
 
-    /** Includes the given form, under which release 0.4.0 caches a row even if this one does not. */
+    /** Includes the given form, under which a store of release 0.4.0 may hold the row. */
     private List<Object> spellings(Object parts) {
         if (hasEqualForms(parts)) {
             return List.of();
@@ -155,11 +153,7 @@ public final class RoleInvalidator {
         if (equality.collation() == Collation.EXACT) {
             return List.of(parts);
         }
-        // During an upgrade, nodes on 0.4.0 cache any spelling of such a key, and rely on writers to clear.
-        boolean mustClear = isDeclaredAmbiguous
-                && equality.collation() != Collation.LOOSE
-                && !context.store().clearer().hasPrefixLocks();
-        List<Object> forms = mustClear ? List.of() : IdSpellings.of(parts, equality);
+        List<Object> forms = IdSpellings.of(parts, equality);
         return forms.isEmpty() || forms.stream().anyMatch(form -> Objects.deepEquals(form, parts))
                 ? forms
                 : Stream.concat(forms.stream(), Stream.of(parts)).toList();

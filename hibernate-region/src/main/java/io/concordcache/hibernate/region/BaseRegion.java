@@ -10,7 +10,6 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.hibernate.store.UnlockIndex;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
@@ -19,15 +18,12 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.NearBounds;
-import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreCacheHandle;
@@ -142,7 +138,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
                 ? null
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
         counters.register(store, cacheName, this::roleUses);
-        store().clearer().readLevel(existing.id());
+
         RegionInspector inspector = new RegionInspector(context, this, RegionBounds.of(definition));
         RegionWriter writer = new RegionWriter(
                 store(), this, entries, sent, counters, new LoadEncoder(context.values(), this, inspector));
@@ -179,26 +175,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
                             + " Set one with 'concord cache alter'",
                     context.qualify(name));
         }
-        boolean mayHaveNewTtl =
-                Amendment.isIn(now) && CacheResolver.specified(now).contains(CacheProperty.TIME_TO_LIVE);
-        if (mayHaveNewTtl && isBelowRegionTtlLevel(store, existing.id())) {
-            LOG.warn(
-                    "Region {} uses the TTL that it was created with until the feature level is raised: run 'concord upgrade finalize', or"
-                            + " set feature-level to {}",
-                    context.qualify(name),
-                    FeatureLevel.REGION_TTL);
-        }
         return now;
-    }
-
-    /** Load timestamps were introduced with the same feature level, and a client receives them with any read. */
-    private static boolean isBelowRegionTtlLevel(CacheStore store, long cacheId) {
-        try {
-            var unused = store.get(cacheId, Bytes.EMPTY, ReadLevel.LINEARIZABLE);
-        } catch (RequestRejectedException e) {
-            return false; // destroyed concurrently, or this node lacks read permission
-        }
-        return store.loadStamp() == 0;
     }
 
     private CacheInfo create(CacheDefinition definition) {

@@ -171,11 +171,7 @@ public final class RegionWriter {
     }
 
     private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
-        return new Command.PutFromLoad(
-                region.slot(key),
-                transaction.getCachingTimestamp(),
-                value,
-                store.clearer().hasPrefixLocks() ? rowVersion : Command.PutFromLoad.NO_VERSION);
+        return new Command.PutFromLoad(region.slot(key), transaction.getCachingTimestamp(), value, rowVersion);
     }
 
     /** Like {@link #offerLoad}, but follows all earlier loads, and evicts the current entry if it does not replace it. */

@@ -128,7 +128,6 @@ final class OwnEntryLocker {
                 || mutation.type() == MutationType.INSERT
                 || entity.isVersioned()
                 || !entity.getNaturalIdMapping().isMutable()
-                || !context.store().clearer().hasPrefixLocks()
                 || write.locks().rows().isNewRow(role.name(), entry.getId())) {
             return true;
         }

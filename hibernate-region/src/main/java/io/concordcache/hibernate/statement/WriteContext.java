@@ -98,9 +98,8 @@ record WriteContext(
                 byExample.put(new RowSelector.Example(each.table(), row), each);
             }
         }
-        if (byExample.size() >= MIN_COMBINED
-                && cache.store().clearer().hasPrefixLocks()
-                && SelectPolicy.isInvisible(cache.database(), session)) {
+        if (byExample.size() >= MIN_COMBINED && SelectPolicy.isInvisible(cache.database(), session)) {
+
             var unused = mutation.statements().executeEarlier(); // as PathChecks requires
             Set<RowSelector.Example> empty = database.withoutRows(session, List.copyOf(byExample.keySet()));
             empty.forEach(
@@ -114,9 +113,7 @@ record WriteContext(
             Collection<String> columns,
             List<RowValues> examples,
             RowSet.Search search) {
-        if (!cache.store().clearer().hasPrefixLocks()) {
-            throw new UnknownKeysException(ClearCause.FEATURE_LEVEL);
-        }
+
         DatabaseSchema schema = cache.database().schema();
         Predicate<String> isSelectable = column -> schema != null && database.canSelect(schema, table, column);
         // A version or an old value in the condition could hide a row from an older snapshot.

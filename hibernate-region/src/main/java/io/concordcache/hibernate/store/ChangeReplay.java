@@ -42,7 +42,7 @@ public final class ChangeReplay {
 
     private static LockClient.LockResult lockAndUnlock(
             StoreConnection store, Collection<Outbox.Item> items, ClearCause cause) {
-        LockBuilder builder = new LockBuilder(store.clearer().hasPrefixLocks());
+        LockBuilder builder = new LockBuilder();
         Set<Slot> spaces = new TreeSet<>();
         Set<RoleHandle> cleared = new HashSet<>();
         Map<String, Optional<CacheInfo>> byName = new HashMap<>();

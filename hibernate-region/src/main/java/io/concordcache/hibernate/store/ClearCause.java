@@ -16,8 +16,7 @@ public enum ClearCause {
     TOO_MANY_ROWS,
     PLAIN_SQL,
     EVICTION,
-    OUTAGE,
-    FEATURE_LEVEL;
+    OUTAGE;
 
     /** Returns the reason for the misses that follow. */
     public MissReason missReason() {
@@ -34,7 +33,6 @@ public enum ClearCause {
             case PLAIN_SQL -> MissReason.CLEARED_PLAIN_SQL;
             case EVICTION -> MissReason.CLEARED_EVICTION;
             case OUTAGE -> MissReason.CLEARED_OUTAGE;
-            case FEATURE_LEVEL -> MissReason.CLEARED_FEATURE_LEVEL;
         };
     }
 

@@ -10,16 +10,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Builds one soft lock command for a store's feature level. */
+/** Builds one soft lock command. */
 public final class LockBuilder {
-    private final boolean hasPrefixLocks;
     private final Set<Slot> slots = new LinkedHashSet<>();
     private final Set<Long> caches = new LinkedHashSet<>();
     private final List<PrefixLock> prefixes = new ArrayList<>();
-
-    public LockBuilder(boolean hasPrefixLocks) {
-        this.hasPrefixLocks = hasPrefixLocks;
-    }
 
     public void addKey(Slot slot) {
         slots.add(slot);
@@ -30,7 +25,7 @@ public final class LockBuilder {
     }
 
     public void addRole(long cacheId, RoleHandle role, RoleLock lock) {
-        if (!hasPrefixLocks || (lock.isAll() && role.isAlone())) {
+        if (lock.isAll() && role.isAlone()) {
             caches.add(cacheId);
             return;
         }

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
@@ -35,8 +34,8 @@ public final class LockClient {
     /** A store that restarts without a disk loses its locks. After this time that may have happened, and only the unlock's outcome tells. */
     private static final Duration SHORTEST_RESTART = Duration.ofSeconds(1);
 
-    /** What to do when the store has lost a lock, or has been replaced by one with a lower feature level. */
-    record Repairs(Consumer<Set<RoleHandle>> clear, Consumer<Set<RoleHandle>> clearLater, Runnable forgetLevel) {}
+    /** What to do when the store has lost a lock. */
+    record Repairs(Consumer<Set<RoleHandle>> clear, Consumer<Set<RoleHandle>> clearLater) {}
 
     private final CacheStore store;
     private final RegionSettings settings;
@@ -96,11 +95,6 @@ public final class LockClient {
             if (StoreFailures.isTooLarge(e)
                     || StoreFailures.isFull(e)) { // a full store rejects only a lock that needs several log entries
                 return LockResult.TOO_LARGE;
-            }
-            if (e.reason() == RequestRejectedException.Reason.NOT_UNDERSTOOD
-                    && lock.level() == FeatureLevel.PREFIX_LOCKS) {
-                repairs.forgetLevel.run();
-                return LockResult.NO_REGION;
             }
             throw e;
         }

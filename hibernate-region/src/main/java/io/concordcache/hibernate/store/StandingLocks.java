@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class StandingLocks implements ExitHook.Task {
     private final CacheStore store;
     private final LockClient locks;
-    private final RoleClearer clearer;
+
     private final RetryTimer timer;
     private final Counters counters;
     private final Map<Bytes, Space> spaces = new ConcurrentHashMap<>();
@@ -40,10 +40,10 @@ public final class StandingLocks implements ExitHook.Task {
     /** The connection's source of lock ids, its count of the times that the store has lost its locks, and its clock. */
     record Counters(Supplier<LockId> lockIds, LongSupplier generation, LongSupplier timestamp) {}
 
-    StandingLocks(CacheStore store, LockClient locks, RoleClearer clearer, RetryTimer timer, Counters counters) {
+    StandingLocks(CacheStore store, LockClient locks, RetryTimer timer, Counters counters) {
         this.store = store;
         this.locks = locks;
-        this.clearer = clearer;
+
         this.timer = timer;
         this.counters = counters;
     }
@@ -129,9 +129,8 @@ public final class StandingLocks implements ExitHook.Task {
             this.key = key;
         }
 
-        /** Below the feature level of prefix locks, a client does not notice that a server has lost writes. */
         View view() {
-            Marker marker = !isClosed && clearer.hasPrefixLocks() ? owner.markers.read(key) : Marker.UNKNOWN;
+            Marker marker = isClosed ? Marker.UNKNOWN : owner.markers.read(key);
             return new View(
                     marker,
                     counters.generation.getAsLong(),

@@ -100,7 +100,7 @@ public final class StoreConnection implements AutoCloseable {
         this.settings = settings;
         this.storeSettings = storeSettings;
         this.allowed = admitted;
-        this.clearer = new RoleClearer(store, timer, this::newLockId);
+        this.clearer = new RoleClearer(store, this::newLockId);
         this.recovery = new RegionRecovery(store, clearer, timer, settings.lockTimeout());
         this.failures = new StoreFailures(store);
         Duration readTimeout = settings.readTimeout();
@@ -112,10 +112,9 @@ public final class StoreConnection implements AutoCloseable {
                 settings,
                 timer,
                 failures,
-                new LockClient.Repairs(
-                        roles -> clear(roles, ClearCause.OUTAGE), this::clearLater, clearer::forgetLevel));
+                new LockClient.Repairs(roles -> clear(roles, ClearCause.OUTAGE), this::clearLater));
         this.standing = new StandingLocks(
-                store, locks, clearer, timer, new StandingLocks.Counters(this::newLockId, this::generation, this::now));
+                store, locks, timer, new StandingLocks.Counters(this::newLockId, this::generation, this::now));
         this.outages = store.onOutageChange(this::outageChanged);
         if (store.outage() != null) {
             recovery.request();
@@ -371,7 +370,7 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit with neither a lock nor the outbox lease. */
     public boolean detectsConflicts() {
-        return settings.allCommitsLockOrLease() && clearer.hasPrefixLocks();
+        return settings.allCommitsLockOrLease();
     }
 
     public RecentLoads recentLoads() {

@@ -142,23 +142,23 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
     }
 
     private LockClient.LockResult send(StoreConnection store, LockId id, BooleanSupplier givesUp, BitSet failed) {
-        boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
-        LockBuilder builder = new LockBuilder(hasPrefixLocks);
+
+        LockBuilder builder = new LockBuilder();
         List<Slot> slots = keys.stream().map(LockTarget::slot).toList();
         slots.forEach(builder::addKey);
         store.loads().discard(slots);
         roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
-        failed.set(0, checks.size(), !hasPrefixLocks);
+        failed.clear(0, checks.size());
         return store.locks()
                 .lock(
                         builder.build(
                                 id,
                                 store.locks().timeoutMillis(),
-                                hasPrefixLocks && !checks.isEmpty()
-                                        ? checks.stream()
+                                checks.isEmpty()
+                                        ? List.of()
+                                        : checks.stream()
                                                 .map(ConflictCheck::toCommand)
-                                                .toList()
-                                        : List.of()),
+                                                .toList()),
                         failed,
                         givesUp);
     }

@@ -37,9 +37,7 @@ final class RoleLocks {
     @Nullable
     RoleLock addPart(RoleHandle role, RoleLock part) {
         RoleLock both = locks.getOrDefault(role, part).union(part);
-        if (!clearer.hasPrefixLocks()) {
-            return addAll(role, ClearCause.FEATURE_LEVEL);
-        }
+
         return both.ids().size() > MAX_IDS ? addAll(role, ClearCause.TOO_MANY_ROWS) : put(role, both);
     }
 

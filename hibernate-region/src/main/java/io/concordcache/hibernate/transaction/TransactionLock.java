@@ -249,7 +249,7 @@ final class TransactionLock {
         LockClient.Unlock unlock = new LockClient.Unlock(
                 Objects.requireNonNull(lock),
                 written,
-                store.clearer().hasPrefixLocks() ? entries.writtenVersions() : Map.of(),
+                entries.writtenVersions(),
                 withEarlyMarks(all.marks()),
                 all.roles(),
                 () -> all.scopeOfUnlock(written));

@@ -11,7 +11,6 @@ import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.Stateless;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.batch.BatchEntities.Article;
 import io.concordcache.hibernate.batch.BatchEntities.Label;
@@ -19,6 +18,7 @@ import io.concordcache.hibernate.batch.BatchEntities.Shelf;
 import io.concordcache.hibernate.compat.event.CompletionQueue;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleClears;
 import java.io.IOException;
@@ -64,7 +64,7 @@ class BatchJobTest {
             "hibernate.jdbc.batch_size",
             "50"));
     private UnaryOperator<Command> canary = command -> command;
-    private final OutageStore local = new OutageStore(Stores.local(System::currentTimeMillis));
+    private final OutageStore local = new OutageStore(new LocalStore(System::currentTimeMillis));
     private Deployment deployment;
     private SessionFactory job;
     private SessionFactory reader;

@@ -7,7 +7,6 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.SqlChanges;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import java.io.IOException;
 import java.sql.Connection;
@@ -51,7 +50,7 @@ abstract class ChangeFixture {
     @BeforeEach
     void createDatabase() {
         url = server.createDatabase();
-        store = closeLater(Stores.local(System::currentTimeMillis));
+        store = closeLater(new LocalStore(System::currentTimeMillis));
     }
 
     @AfterEach

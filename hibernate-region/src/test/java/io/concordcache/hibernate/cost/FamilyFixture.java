@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.RoleClears;
 import jakarta.persistence.FetchType;
@@ -71,7 +70,7 @@ abstract class FamilyFixture {
         }
     }
 
-    final LocalStore store = Stores.local(System::currentTimeMillis);
+    final LocalStore store = new LocalStore(System::currentTimeMillis);
     final Map<String, Object> settings = new HashMap<>(Map.of(
             "hibernate.cache.concord.store", store,
             "hibernate.cache.use_query_cache", "false",

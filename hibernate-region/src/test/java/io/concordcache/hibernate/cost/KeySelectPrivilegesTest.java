@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.cost.CostEntities.Charge;
 import io.concordcache.hibernate.cost.CostEntities.Invoice;
 import io.concordcache.hibernate.cost.CostEntities.Rate;
@@ -35,7 +34,7 @@ class KeySelectPrivilegesTest {
     }
 
     private static void updateWithEachPrivilege(String url, UnaryOperator<String> asClerk) {
-        try (LocalStore store = Stores.local(System::currentTimeMillis);
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 SessionFactory reader = open(url, store, "create-only")) {
             PostgresqlServer.execute(url, "create user clerk password 'secret'; grant select, update on Rate to clerk");
             for (long id : List.of(0L, 1L)) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordcache.hibernate.OutageStore;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.cost.CostEntities.Article;
 import io.concordcache.hibernate.cost.CostEntities.Audit;
 import io.concordcache.hibernate.cost.CostEntities.Charge;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What still clears a role is named, counted, and spares the region's other roles. What a flush has not changed is cached. */
 @Tag("slow")
 class RoleClearsTest {
-    private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
+    private final OutageStore store = new OutageStore(new LocalStore(System::currentTimeMillis));
 
     @AfterEach
     void close() {
@@ -201,20 +200,6 @@ class RoleClearsTest {
                 assertDoesNotThrow(() -> connection.rollback(savepoint));
             });
             assertThat(app.read(0, 1)).containsExactly("[0]");
-        }
-    }
-
-    @Test
-    void belowLevel4TheMeterNamesTheFeatureLevel() {
-        try (LocalStore old = Stores.atLevel(System::currentTimeMillis, 3);
-                Application app = new Application(old, 2, Map.of())) {
-            app.read(0, 2);
-            app.write(session -> session.find(Line.class, 0L).owner = session.find(Owner.class, 1L));
-
-            assertThat(app.read(0, 2)).isEqualTo(app.expected(0, 2));
-            assertThat(RoleClears.of(old).counts().keySet())
-                    .isNotEmpty()
-                    .allMatch(each -> each.cause().equals("feature-level"));
         }
     }
 }

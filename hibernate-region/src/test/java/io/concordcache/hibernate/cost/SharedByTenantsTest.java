@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.ForwardingStore;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.cost.CostEntities.Site;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ class SharedByTenantsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aWriteInvalidatesOneIdForAllTenants(boolean isCanary) {
-        CacheStore store = new ForwardingStore(Stores.local(System::currentTimeMillis)) {
+        CacheStore store = new ForwardingStore(new LocalStore(System::currentTimeMillis)) {
             @Override
             public Outcome execute(Command command) {
                 return super.execute(

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.cost;
 
-import io.concordcache.hibernate.Stores;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import org.junit.jupiter.api.Tag;
 
@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Tag;
 class SingleNodeWriteCostTest extends WriteCostContract {
     @Override
     CacheStore openStore() {
-        return Stores.local(System::currentTimeMillis);
+        return new LocalStore(System::currentTimeMillis);
     }
 }

@@ -3,11 +3,10 @@ package io.concordcache.hibernate.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.ForwardingStore;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,22 +43,16 @@ class WriteSafeguardTest {
     @Test
     @Tag("long")
     void verificationReportsNothingWithTheSafeguards() {
-        assertThat(staleAfter(Stores.local(System::currentTimeMillis), VerifiedHits.EVERY_HIT))
+        assertThat(staleAfter(new LocalStore(System::currentTimeMillis), VerifiedHits.EVERY_HIT))
                 .isEmpty();
         assertThat(reported).isEmpty();
-    }
-
-    @Test
-    void thePreviousFeatureLevelHasOnlyItsDocumentedWeakness() {
-        assertThat(staleAfter(Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1), Map.of()))
-                .containsExactly(Write.OVERWRITE_NATURAL_ID);
     }
 
     @Test
     @Tag("each-version")
     void noPageIsStaleWithStructuredEntries() {
         assertThat(staleAfter(
-                        Stores.local(System::currentTimeMillis),
+                        new LocalStore(System::currentTimeMillis),
                         Map.of("hibernate.cache.use_structured_entries", "true")))
                 .isEmpty();
     }
@@ -67,7 +60,7 @@ class WriteSafeguardTest {
     @Test
     void noPageIsStaleWithoutConflictChecks() {
         assertThat(staleAfter(
-                        Stores.local(System::currentTimeMillis),
+                        new LocalStore(System::currentTimeMillis),
                         Map.of("hibernate.cache.concord.on-unavailable", "outbox")))
                 .isEmpty();
     }
@@ -75,7 +68,7 @@ class WriteSafeguardTest {
     @Test
     void noPageIsStaleWithConflictChecksUnderTheOutboxLease() {
         assertThat(staleAfter(
-                        Stores.local(System::currentTimeMillis),
+                        new LocalStore(System::currentTimeMillis),
                         Map.of(
                                 "hibernate.cache.concord.on-unavailable",
                                 "outbox",
@@ -85,7 +78,7 @@ class WriteSafeguardTest {
     }
 
     private CacheStore sabotagedStore() {
-        return new ForwardingStore(Stores.local(System::currentTimeMillis)) {
+        return new ForwardingStore(new LocalStore(System::currentTimeMillis)) {
             @Override
             public Outcome execute(Command command) {
                 return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);

@@ -3,7 +3,6 @@ package io.concordcache.hibernate.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.DatabaseServer;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
 import io.concordcache.hibernate.stress.Database;
@@ -104,14 +103,6 @@ class MariaDbSchemaTest extends SchemaContract {
     @Test
     void exactKeysAreInvalidatedAlone() {
         checkSpellings("varchar(9) collate " + collationWithoutPadding(), "a", true);
-    }
-
-    @Test
-    void paddedKeysAreClearedUntilTheUpgradeIsFinalized() {
-        store.close();
-        store = Stores.atLevel(System::currentTimeMillis, 3);
-
-        checkSpellings("varchar(9) collate utf8mb4_bin", "a ", false);
     }
 
     @Test

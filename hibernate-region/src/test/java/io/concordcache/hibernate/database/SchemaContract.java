@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
@@ -83,7 +82,7 @@ abstract class SchemaContract {
     void createDatabase() {
         ownerUrl = server.createDatabase();
         url = ownerUrl.replace("user=" + DatabaseServer.USER, "user=clerk");
-        store = Stores.local(System::currentTimeMillis);
+        store = new LocalStore(System::currentTimeMillis);
         grantDataAccess();
     }
 

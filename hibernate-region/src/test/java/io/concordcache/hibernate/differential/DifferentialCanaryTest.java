@@ -2,7 +2,6 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.SelectShape;
@@ -118,7 +117,7 @@ class DifferentialCanaryTest {
 
     private static Optional<String> findDifference(Canary canary, Map<String, ?> settings, Consumer<Comparison> setup)
             throws ReflectiveOperationException {
-        try (LocalStore store = Stores.local(System::currentTimeMillis);
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 Comparison comparison = new Comparison(
                         canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), settings)) {
             for (SessionFactory node : comparison.nodes()) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.local.LocalStore;
@@ -67,7 +66,7 @@ class PostgresqlDifferentialTest extends DifferentialContract {
     @Test
     void twoUrlsOfOneDatabaseShareValuesButTwoDatabasesDoNot() {
         String url = createDatabase();
-        try (LocalStore store = Stores.local(System::currentTimeMillis);
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 SessionFactory first = open(store, url);
                 SessionFactory other = open(store, createDatabase())) {
             execute(

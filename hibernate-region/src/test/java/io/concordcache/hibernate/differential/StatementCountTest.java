@@ -3,7 +3,6 @@ package io.concordcache.hibernate.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +68,7 @@ class StatementCountTest {
     private String lines(Model model, Map<String, ?> ehcacheSettings) {
         StringBuilder lines = new StringBuilder();
         // This store applies each load in the calling thread.
-        try (LocalStore store = Stores.local(nowMillis::get);
+        try (LocalStore store = new LocalStore(nowMillis::get);
                 SessionFactory uncached = open(model, Comparison.NO_CACHE);
                 SessionFactory withEhcache = open(model, ehcacheSettings);
                 SessionFactory withConcord = open(model, Map.of("hibernate.cache.concord.store", store))) {

@@ -7,7 +7,6 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
@@ -93,7 +92,7 @@ abstract class LeaseFixture {
         }
     }
 
-    final LocalStore store = Stores.local(System::currentTimeMillis);
+    final LocalStore store = new LocalStore(System::currentTimeMillis);
     final OutboxLeases meters = StoreInstruments.of(store).outboxLeases();
     final Map<String, Object> settings =
             new HashMap<>(Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-lease", "true"));

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
@@ -85,7 +84,7 @@ final class OutboxLeaseSimulation {
     private final Canary canary;
     private final Map<Event, Integer> events;
     /** Its clock stands still. The expiry of a soft lock is a delayed unlock. */
-    private final LocalStore store = Stores.local(() -> 1_000);
+    private final LocalStore store = new LocalStore(() -> 1_000);
 
     private final long cache = store.execute(new Command.CreateCache(CacheDefinition.named("rows")))
             .afterVersion();

@@ -1,9 +1,5 @@
 package io.concordcache.hibernate.remedy;
 
-import io.concordcache.hibernate.Stores;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.MissReason;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.CascadeType;
@@ -313,20 +309,6 @@ class ClearRemediesTest extends RemedyFixture {
         settings.put("hibernate.connection.isolation", "READ_COMMITTED");
         restart();
         assertCured(children(), readAfter(() -> removeByReference(1)));
-    }
-
-    @Test
-    @Follows(MissReason.CLEARED_FEATURE_LEVEL)
-    void finalizeTheUpgrade() {
-        try (LocalStore old = Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1)) {
-            set("store", old);
-            deploy(Cart.class, Line.class);
-            assertAdvised(children(), readAfter(() -> removeByReference(1)));
-
-            old.execute(new Command.SetLevel(FeatureLevel.LATEST));
-            assertCured(children(), readAfter(() -> removeByReference(1)));
-            stop();
-        }
     }
 
     @Test

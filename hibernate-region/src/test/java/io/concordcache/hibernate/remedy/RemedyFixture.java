@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
-import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.MissReason;
@@ -95,7 +94,7 @@ abstract class RemedyFixture {
     /** What one run of a workload has added to the counts. */
     record Round(RoleUse use, long statements) {}
 
-    final LocalStore store = Stores.local(System::currentTimeMillis);
+    final LocalStore store = new LocalStore(System::currentTimeMillis);
     final Map<String, Object> settings = new HashMap<>(Map.of(
             "hibernate.cache.concord.store",
             store,

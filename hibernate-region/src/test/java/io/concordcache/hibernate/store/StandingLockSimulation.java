@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.store.SpaceMarkers.Marker;
 import io.concordcache.hibernate.store.SpaceMarkers.State;
 import io.concordcache.hibernate.store.StandingLock.Step;
@@ -16,6 +15,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;
@@ -181,7 +181,7 @@ final class StandingLockSimulation {
     private void restart(int kept) {
         log = new ArrayList<>(log.subList(0, kept));
         storeMillis = kept == 0 ? now + clockOffset : log.get(0).millis;
-        store = Stores.local(() -> storeMillis);
+        store = new LocalStore(() -> storeMillis);
         for (Logged each : log) {
             storeMillis = each.millis;
             store.execute(each.command);

@@ -78,7 +78,7 @@ public interface CacheAccess {
         /** Returns a test that nobody else has changed an absent key after the timestamp. */
         BooleanSupplier watch(Object id, long stamp);
 
-        /** Returns whether the store has soft locks, without which it cannot tell a clear of this update from the writes of others. */
+        /** Returns whether the provider has soft locks, without which it cannot tell a clear of this update from the writes of others. */
         boolean hasLock();
 
         /** Extends the lock if it would expire soon. */
@@ -143,7 +143,7 @@ public interface CacheAccess {
     @Nullable
     Refresh claimRefresh(Object key);
 
-    Update beginUpdate(long stamp);
+    Update beginUpdate();
 
     /** Removes a key, or all if it is null, without calling a writer; does nothing if that is impossible. */
     void invalidate(@Nullable Object key);

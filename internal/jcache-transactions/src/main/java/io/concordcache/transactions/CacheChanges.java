@@ -84,11 +84,11 @@ final class CacheChanges {
     /** Whether the whole cache is locked, although its direct puts were not removed. */
     private boolean hasRemovedResults;
 
-    CacheChanges(CacheTarget target, CacheAccess access, long began, PersistenceContexts contexts) {
+    CacheChanges(CacheTarget target, CacheAccess access, PersistenceContexts contexts) {
         this.contexts = contexts;
         this.target = target;
         this.access = access;
-        this.update = access.beginUpdate(began);
+        this.update = access.beginUpdate();
     }
 
     CacheTarget target() {

@@ -144,9 +144,7 @@ public final class CacheTransaction {
 
     private CacheChanges changesOf(CacheTarget target, CacheAccess access) {
         isEmpty = false;
-        return caches.computeIfAbsent(
-                access.cache(),
-                cache -> new CacheChanges(target, access, access.stamp(began, Duration.ZERO), contexts));
+        return caches.computeIfAbsent(access.cache(), cache -> new CacheChanges(target, access, contexts));
     }
 
     /** Returns what this transaction finds for a key; null if that is what the cache has. */

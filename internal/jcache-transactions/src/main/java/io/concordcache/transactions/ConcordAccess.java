@@ -209,8 +209,8 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
-    public Update beginUpdate(long stamp) {
-        CacheUpdate update = support.beginUpdate(stamp);
+    public Update beginUpdate() {
+        CacheUpdate update = support.beginUpdate();
         Map<Bytes, CacheUpdate.Fill> fills = new LinkedHashMap<>();
         return new Update() {
             private boolean hasCleared;
@@ -245,7 +245,7 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
             @Override
             public boolean hasLock() {
-                return update.hasLock();
+                return true;
             }
 
             @Override

@@ -92,7 +92,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
     }
 
     @Override
-    public Update beginUpdate(long stamp) {
+    public Update beginUpdate() {
         Set<@Nullable Object> removed = new LinkedHashSet<>();
         Map<Object, Object> values = new LinkedHashMap<>();
         return new Update() {

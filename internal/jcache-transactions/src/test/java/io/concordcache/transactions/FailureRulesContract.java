@@ -50,9 +50,7 @@ public abstract class FailureRulesContract extends ValueRulesContract {
 
     /** A reader loads the old row, and then the database commits. */
     protected final void assertIsLocked(String key, String description) {
-        assertThat(List.of(read(key, "old"), read(key, "new")))
-                .as(description)
-                .containsExactly("old", hasSoftLocks() ? "new" : "old");
+        assertThat(List.of(read(key, "old"), read(key, "new"))).as(description).containsExactly("old", "new");
     }
 
     /** Ends a lock on the whole cache. */

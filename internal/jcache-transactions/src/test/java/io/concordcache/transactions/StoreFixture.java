@@ -21,7 +21,7 @@ public final class StoreFixture {
         ConcordCachingProvider provider = new ConcordCachingProvider();
         String uri = switch (role) {
             case SINGLE_NODE -> "concord:local?durability=memory";
-            case LEVEL_2 -> "concord:local?feature-level=2";
+
             case MEMBER -> startTwoMembers(provider);
             case CLIENT, PARTITIONED -> {
                 ShardedCluster cluster =

@@ -48,7 +48,7 @@ public abstract class TransactionRulesContract extends FailureRulesContract {
             seen.add(read(key, "new"));
             seen.add(read(key));
 
-            assertThat(seen).as(name).containsExactly("old", "old", hasSoftLocks() ? "new" : "old", "new", "new");
+            assertThat(seen).as(name).containsExactly("old", "old", "new", "new", "new");
         });
     }
 
@@ -84,7 +84,7 @@ public abstract class TransactionRulesContract extends FailureRulesContract {
 
             assertThat(commandsOf(() -> read(key), () -> write.accept(key, NOTHING)))
                     .as(name)
-                    .isLessThanOrEqualTo(hasSoftLocks() ? limit : limit + 1);
+                    .isLessThanOrEqualTo(limit);
         });
     }
 
@@ -200,9 +200,7 @@ public abstract class TransactionRulesContract extends FailureRulesContract {
             });
 
             assertThat(runs).hasValue(1);
-            assertThat(keys.subList(0, 2))
-                    .map(this::read)
-                    .containsExactly(MISS, afterClear != early && hasSoftLocks() ? 1 : MISS);
+            assertThat(keys.subList(0, 2)).map(this::read).containsExactly(MISS, afterClear != early ? 1 : MISS);
             assertThat(keys.subList(2, 22)).map(this::read).containsOnly("new");
         }
     }

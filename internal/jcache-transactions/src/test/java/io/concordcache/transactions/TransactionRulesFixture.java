@@ -96,10 +96,6 @@ public abstract class TransactionRulesFixture {
                 .hasMessage("rollback");
     }
 
-    protected final boolean hasSoftLocks() {
-        return role != StoreRole.LEVEL_2;
-    }
-
     final List<BiFunction<Object, Supplier<Object>, Object>> readers() {
         return List.of(methods::get, methods::getOnce);
     }

@@ -6,6 +6,7 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,13 +17,13 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Feature level 1, like other providers, cannot tell at the commit whether a key was evicted. */
+/** Other providers cannot tell at the commit whether a key was evicted. */
 class UnguardedStoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLoadSurvivesNeitherAnEvictionNorARollback(boolean commits) {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
-            Cache<Object, Object> cache = cacheAtLevel1(provider);
+            Cache<Object, Object> cache = standardCache(provider);
             CacheTransaction transaction =
                     new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
             for (String key : List.of("evicted", "other")) {
@@ -44,7 +45,7 @@ class UnguardedStoreTest {
     void aLoadThatARollbackCannotRemoveIsLogged(boolean afterSavepoint) {
         try (ConcordCachingProvider provider = new ConcordCachingProvider();
                 LogLines log = new LogLines(CacheTransaction.class.getPackageName())) {
-            Cache<Object, Object> cache = cacheAtLevel1(provider);
+            Cache<Object, Object> cache = standardCache(provider);
             AtomicBoolean isDown = new AtomicBoolean();
             CacheTarget target = unavailableIf(isDown, cache);
             CacheTransaction transaction =
@@ -65,9 +66,18 @@ class UnguardedStoreTest {
         }
     }
 
-    private static Cache<Object, Object> cacheAtLevel1(ConcordCachingProvider provider) {
-        return provider.getCacheManager(URI.create("concord:local?feature-level=1"), null)
+    /** Returns a cache that offers only the standard API. */
+    @SuppressWarnings("unchecked") // a proxy has no type arguments
+    private static Cache<Object, Object> standardCache(ConcordCachingProvider provider) {
+        Cache<Object, Object> cache = provider.getCacheManager(URI.create("concord:local"), null)
                 .createCache("c", new MutableConfiguration<>());
+        return (Cache<Object, Object>) Proxy.newProxyInstance(
+                Cache.class.getClassLoader(), new Class<?>[] {Cache.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("unwrap")) {
+                        throw new IllegalArgumentException("not supported");
+                    }
+                    return method.invoke(cache, arguments);
+                });
     }
 
     private static CacheTarget unavailableIf(AtomicBoolean isDown, Cache<Object, Object> cache) {

@@ -73,11 +73,4 @@ class JtaRulesTest {
             super(StoreRole.PARTITIONED);
         }
     }
-
-    @Nested
-    class WithoutSoftLocks extends Rules {
-        WithoutSoftLocks() {
-            super(StoreRole.LEVEL_2);
-        }
-    }
 }

@@ -7,14 +7,11 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.node.ExitHook;
-import io.concordcache.raft.store.LimitedExecutor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +41,6 @@ public final class AccessExpiry implements ExitHook.Task {
     private final CacheClient client;
     private final ExpiryEvaluator expiry;
     private final ExtensionBatcher batcher;
-    private final Executor executor;
     private final AtomicBoolean isHooked = new AtomicBoolean();
 
     /** The TTL that this client was last forbidden to set. It may still extend by it. */
@@ -60,11 +56,8 @@ public final class AccessExpiry implements ExitHook.Task {
     public AccessExpiry(CacheClient client, ExpiryEvaluator expiry, Executor executor) {
         this.client = client;
         this.expiry = expiry;
-        this.executor = new LimitedExecutor(executor, 8, Duration.ofSeconds(1));
+
         this.batcher = new ExtensionBatcher(client, expiry, executor, System::nanoTime);
-        if (expiry.expiresOnAccess() && expiry.currentRule() != null) {
-            batcher.checkLevel();
-        }
     }
 
     /** Applies the access expiry to an entry that was read. Blocks only if that shortens the TTL. */
@@ -139,16 +132,8 @@ public final class AccessExpiry implements ExitHook.Task {
                     if (!isRefused) {
                         return touched;
                     }
-                    return CompletableFuture.supplyAsync(() -> client.supports(FeatureLevel.DEFERRED_ACCESS), executor)
-                            .thenCompose(canExtend -> {
-                                if (canExtend) {
-                                    forbiddenTtl = failure == null ? null : ttl;
-                                    return extend(key, version, ttl);
-                                }
-                                return failure != null && !expiry.isEvaluatedLocally() && fallBackToRule(sent, failure)
-                                        ? send(key, version, ttl)
-                                        : touched;
-                            });
+                    forbiddenTtl = failure == null ? null : ttl;
+                    return extend(key, version, ttl);
                 })
                 .thenCompose(result -> result);
     }
@@ -158,14 +143,9 @@ public final class AccessExpiry implements ExitHook.Task {
         Expiry sent = expiry.toExtendBy(ttl);
         Mutation extend = new Mutation.Extend(sent, 0, 0);
         return client.send(new Command.Write(client.cacheId(), key, new Condition.VersionIs(version), extend))
-                .exceptionallyCompose(failure -> {
-                    if (!ExpiryEvaluator.isForbidden(Causes.of(failure))) {
-                        forbiddenTtl = null; // the store may be another one now, at a lower level
-                    }
-                    return fallBackToRule(sent, failure)
-                            ? extend(key, version, ttl)
-                            : CompletableFuture.failedFuture(failure);
-                });
+                .exceptionallyCompose(failure -> fallBackToRule(sent, failure)
+                        ? extend(key, version, ttl)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private boolean fallBackToRule(Expiry sent, Throwable failure) {

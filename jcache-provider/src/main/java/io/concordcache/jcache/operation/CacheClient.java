@@ -63,10 +63,6 @@ public final class CacheClient {
     /** The keys of one command while a cache is emptied. */
     private static final int SWEEP_CHUNK = 1_000;
 
-    private static final long LEVEL_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private record KnownLevel(int level, long readAtNanos) {}
-
     private final CacheStore store;
     private final long cacheId;
     private final String cacheName;
@@ -76,7 +72,6 @@ public final class CacheClient {
     private final LoadCounters loads = new LoadCounters();
     private final LoadObserver loadObserver;
     private volatile @Nullable LegacyKeyResolver names;
-    private volatile @Nullable KnownLevel knownLevel;
 
     /**
      * Creates a client.
@@ -121,16 +116,6 @@ public final class CacheClient {
         return loads;
     }
 
-    /** Returns whether the store had this feature level within the last seconds. May block. */
-    boolean supports(int featureLevel) {
-        KnownLevel known = knownLevel;
-        if (known == null || System.nanoTime() - known.readAtNanos > LEVEL_RECHECK_NANOS) {
-            known = new KnownLevel(call(() -> store.featureLevel(cacheId)), System.nanoTime());
-            knownLevel = known;
-        }
-        return known.level >= featureLevel;
-    }
-
     /** See {@link CacheStore#loadStamp}. */
     public long loadStamp() {
         return loadStamp(0);
@@ -146,7 +131,7 @@ public final class CacheClient {
         if (age.isNegative()) {
             throw new IllegalArgumentException("the age of a source must not be negative: " + age);
         }
-        if (age.isZero() || stamp == Stamp.ZERO) {
+        if (age.isZero()) {
             return stamp;
         }
         loadObserver.onBackdated(age);
@@ -158,9 +143,7 @@ public final class CacheClient {
      * between only moves the result further back.
      */
     public long backdated(long stamp, Supplier<Duration> growingAge) {
-        if (stamp == Stamp.ZERO) {
-            return stamp;
-        }
+
         long now = nowMillis();
         Duration age = growingAge.get();
         long began = age.compareTo(Duration.ofMillis(now)) < 0 ? now - age.toMillis() - 1 : 0;
@@ -169,17 +152,10 @@ public final class CacheClient {
 
     /** Invalidates the in-flight loads of these keys, or of all if there are none. Returns the load timestamp after that. */
     public long fenceLoads(List<Bytes> keys) {
-        if (loadStamp() == Stamp.ZERO) {
-            return Stamp.ZERO;
-        }
+
         long fenced = execute(new Command.FenceLoads(cacheId, keys)).afterVersion();
         // The fence of a partitioned cache has no single timestamp, but a new load timestamp covers it on every shard.
-        return Math.max(1, fenced == 0 ? loadStamp() : fenced);
-    }
-
-    /** Returns the write condition for a load that began at this {@link #loadStamp}. */
-    static Condition absentSince(long stamp) {
-        return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
+        return fenced == 0 ? loadStamp() : fenced;
     }
 
     /**
@@ -190,7 +166,7 @@ public final class CacheClient {
         return new Command.Write(
                 cacheId,
                 key,
-                absentSince(stamp),
+                new Condition.AbsentSince(stamp),
                 new Mutation.Touch(Expiry.BY_RULE),
                 Command.Returning.VALUE_BEFORE,
                 token);
@@ -265,9 +241,7 @@ public final class CacheClient {
         if (StoreCacheHandle.isMissing(failure)) {
             gone.run();
         }
-        if (failure instanceof RequestRejectedException) {
-            knownLevel = null; // the store may be another one now
-        }
+
         return ExceptionTranslator.translate(failure, cacheName);
     }
 

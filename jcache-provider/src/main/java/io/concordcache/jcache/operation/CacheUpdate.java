@@ -1,59 +1,94 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.store.RequestRejectedException;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps old values out of one cache while one database transaction changes its source. Calls no cache writer. Not thread-safe; methods block
- * and fail like writes. See docs/adr/0041-transactions.md.
+ * Keeps old values out of one cache while one database transaction changes its source. Under its soft lock, the store refuses loads of its
+ * keys until it ends, or for twice {@link #TTL} after its last command. Calls no cache writer. Not thread-safe; methods block and fail like
+ * writes. See docs/adr/0041-transactions.md.
  */
-public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdate {
+public final class CacheUpdate {
+    static final Duration TTL = Duration.ofSeconds(30);
+
+    private static final Executor RETRY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final long OWNER = UUID.randomUUID().getLeastSignificantBits();
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
     /** A value that is stored unless somebody else has changed its key after the load timestamp. */
     public record Fill(Bytes value, long stamp) {}
 
-    final CacheClient client;
+    private final CacheClient client;
     private final ExpiryEvaluator expiry;
 
     /** The keys that were removed individually. */
-    final Set<Bytes> keys = new LinkedHashSet<>();
+    private final Set<Bytes> keys = new LinkedHashSet<>();
 
     /** The keys that the transaction has put since it removed them. */
-    final Set<Bytes> kept = new HashSet<>();
+    private final Set<Bytes> kept = new HashSet<>();
 
-    boolean wholeCache;
+    private boolean wholeCache;
 
     /** Chooses the entries to remove while the whole cache is locked. */
     private UnaryOperator<List<Bytes>> selection = UnaryOperator.identity();
 
-    CacheUpdate(CacheClient client, ExpiryEvaluator expiry) {
+    private final LongSupplier nanoTime;
+
+    /** The keys whose lock was rejected, for example because they are too large. They are only removed. */
+    private final Set<Bytes> unlockable = new HashSet<>();
+
+    private LockId id = newId();
+
+    /** When all keys were last locked. A command restarts the TTL only on the shards that it reaches. */
+    private long lockedNanos;
+
+    /** Whether a command may have been applied. */
+    private boolean mayBeLocked;
+
+    public CacheUpdate(CacheClient client, ExpiryEvaluator expiry, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.client = client;
         this.expiry = expiry;
     }
 
     /** Removes a key, or all if it is null, until {@link #end}. Returns the number of entries. */
-    public final int remove(@Nullable Bytes key) {
+    public int remove(@Nullable Bytes key) {
         if (key == null) {
             wholeCache = true;
             kept.clear();
             selection = UnaryOperator.identity();
-            return removeAll();
+            return lockAll();
         }
         keys.add(key);
         kept.remove(key);
@@ -61,42 +96,21 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
     }
 
     /** Locks the whole cache, but removes only the keys that the function selects from each chunk. Returns the number of entries. */
-    public final int removeSelected(UnaryOperator<List<Bytes>> selected) {
+    public int removeSelected(UnaryOperator<List<Bytes>> selected) {
         wholeCache = true;
         selection = chunk -> Stream.concat(chunk.stream().filter(keys::contains), selected.apply(chunk).stream())
                 .distinct()
                 .toList();
-        return removeAll();
+        return lockAll();
     }
 
-    abstract int removeKey(Bytes key);
-
-    abstract int removeAll();
-
     /** Leaves the entry of a key in place, unless it is removed again. */
-    public final void keep(Bytes key) {
+    public void keep(Bytes key) {
         kept.add(key);
     }
 
-    public final boolean hasLock() {
-        return this instanceof SoftLockedUpdate;
-    }
-
-    /** Extends the protection if it would end soon. */
-    public abstract void renew();
-
-    /**
-     * Removes the keys again, or stores their new values. Returns how many it stored.
-     *
-     * @param onRejection receives the failure for each value that is too large or does not fit
-     */
-    public abstract int end(Map<Bytes, Fill> fills, Consumer<CacheRejectedException> onRejection);
-
-    /** Returns the condition that nobody else has changed a key after a load timestamp. */
-    abstract Condition unchangedSince(Bytes key, long stamp);
-
     /** Returns a test that a key is absent and unchanged by others since a load timestamp. Repeating it usually sends no message. */
-    public final BooleanSupplier watch(Bytes key, long stamp) {
+    public BooleanSupplier watch(Bytes key, long stamp) {
         return new BooleanSupplier() {
             private BooleanSupplier isUntouched = () -> false;
 
@@ -116,16 +130,16 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
         };
     }
 
-    final Command.Write write(Bytes key, Condition when, Mutation then) {
+    private Command.Write write(Bytes key, Condition when, Mutation then) {
         return new Command.Write(client.cacheId(), key, when, then);
     }
 
-    final Command.Write put(Bytes key, Fill fill) {
+    private Command.Write put(Bytes key, Fill fill) {
         return write(key, unchangedSince(key, fill.stamp), new Mutation.Put(fill.value, expiry.forCreation()));
     }
 
     /** Stores values one by one, so that a rejection affects no other, and keeps them. Returns how many it stored. */
-    final int storeEach(Map<Bytes, Fill> fills, Consumer<CacheRejectedException> onRejection) {
+    private int storeEach(Map<Bytes, Fill> fills, Consumer<CacheRejectedException> onRejection) {
         int before = kept.size();
         fills.forEach((key, fill) -> {
             try {
@@ -147,11 +161,11 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
     }
 
     /** Passes the keys of all entries that are not kept to a removal, in chunks. Returns the sum of its results. */
-    final int sweep(ToIntFunction<List<Bytes>> removal) {
+    private int sweep(ToIntFunction<List<Bytes>> removal) {
         return client.sweep(key -> !kept.contains(key), chunk -> removal.applyAsInt(selection.apply(chunk)));
     }
 
-    final int removeNow(List<Bytes> some) {
+    private int removeNow(List<Bytes> some) {
         return (int)
                 client
                         .writeAll(some.stream()
@@ -161,5 +175,129 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
                         .stream()
                         .filter(Outcome::existed)
                         .count();
+    }
+
+    private static LockId newId() {
+        return new LockId(OWNER, NUMBERS.incrementAndGet());
+    }
+
+    private int removeKey(Bytes key) {
+        Outcome outcome;
+        try {
+            outcome = begin(false, List.of(key));
+        } catch (CacheRejectedException e) {
+            unlockable.add(key);
+            return removeNow(List.of(key));
+        }
+        if (!outcome.held()) {
+            return lockAll();
+        }
+        renew();
+        return (int) outcome.beforeVersion();
+    }
+
+    /** Extends the lock if it would end soon. */
+    public void renew() {
+        if (mayBeLocked && nanoTime.getAsLong() - lockedNanos > TTL.toNanos() / 3) {
+            var unused = lockAll();
+        }
+    }
+
+    /** Locks all that was removed. The first chunk of a whole cache carries its lock, and a second sweep finds what was loaded before that. */
+    private int lockAll() {
+        long started = nanoTime.getAsLong();
+        int removed = wholeCache
+                ? sweep(this::lock)
+                : lock(keys.stream()
+                        .filter(key -> !kept.contains(key) && !unlockable.contains(key))
+                        .toList());
+        if (wholeCache) {
+            removed += (removed == 0 ? lock(List.of()) : 0) + sweep(this::lock);
+        }
+        lockedNanos = started;
+        return removed;
+    }
+
+    private int lock(List<Bytes> some) {
+        Outcome outcome = begin(wholeCache, some);
+        if (!outcome.held()) {
+            id = newId(); // that of an expired lock cannot be used again
+            outcome = begin(wholeCache, some);
+        }
+        return (int) outcome.beforeVersion();
+    }
+
+    private Outcome begin(boolean isWhole, List<Bytes> some) {
+        boolean wasLocked = mayBeLocked;
+        if (!wasLocked) {
+            lockedNanos = nanoTime.getAsLong();
+        }
+        mayBeLocked = true;
+        try {
+            return client.requireCache(
+                    client.execute(new Command.BeginUpdate(client.cacheId(), id, TTL.toMillis(), isWhole, some)));
+        } catch (CacheException e) {
+            mayBeLocked = wasLocked || !(e instanceof CacheUnavailableException);
+            throw e;
+        }
+    }
+
+    /** Returns the condition that nobody else has changed a key after a load timestamp. */
+    private Condition unchangedSince(Bytes key, long stamp) {
+        return new Condition.AbsentUnderSoftLock(stamp, id);
+    }
+
+    /**
+     * Removes the keys again, or stores their new values. Returns how many it stored.
+     *
+     * @param onRejection receives the failure for each value that is too large or does not fit
+     */
+    public int end(Map<Bytes, Fill> fills, Consumer<CacheRejectedException> onRejection) {
+        try {
+            if (wholeCache) {
+                renew(); // so that no load is stored behind the sweep
+                var unused = sweep(this::removeNow);
+            }
+            try {
+                return unlock(fills);
+            } catch (CacheRejectedException e) {
+                return storeEach(fills, onRejection) + unlock(Map.of());
+            }
+        } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
+            if (mayBeLocked) {
+                kept.addAll(keys);
+                unlockLater(endCommand(Map.of()), nanoTime.getAsLong() + TTL.toNanos());
+            }
+            throw e;
+        }
+    }
+
+    private int unlock(Map<Bytes, Fill> fills) {
+        return (int) client.requireCache(client.execute(endCommand(fills))).beforeVersion();
+    }
+
+    private Command endCommand(Map<Bytes, Fill> fills) {
+        Map<Bytes, Command.Write> writes = new LinkedHashMap<>();
+        keys.forEach(key -> writes.put(
+                key,
+                write(
+                        key,
+                        Condition.ANY,
+                        kept.contains(key) ? new Mutation.Touch(Expiry.UNCHANGED) : Mutation.REMOVE)));
+        fills.forEach((key, fill) -> writes.put(key, put(key, fill)));
+        return new Command.EndUpdate(client.cacheId(), id, wholeCache, List.copyOf(writes.values()));
+    }
+
+    /** Lets hits resume soon after a failover. The caller defers the removals, so the entries are left unchanged. */
+    private void unlockLater(Command unlock, long deadlineNanos) {
+        var unused = CompletableFuture.completedFuture(unlock)
+                .thenComposeAsync(client.store()::submit, RETRY)
+                .whenComplete((outcomes, failure) -> {
+                    if (failure != null
+                            && !(Causes.of(failure) instanceof RequestRejectedException)
+                            && nanoTime.getAsLong() - deadlineNanos < 0) {
+                        unlockLater(unlock, deadlineNanos);
+                    }
+                });
     }
 }

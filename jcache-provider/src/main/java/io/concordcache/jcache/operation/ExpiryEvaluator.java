@@ -239,4 +239,10 @@ public final class ExpiryEvaluator {
         long millis = duration.getTimeUnit().toMillis(duration.getDurationAmount());
         return Expiry.after(duration.isZero() ? 0 : Math.max(1, millis));
     }
+
+    /** Returns the TTL of a new entry; {@link Expiry#NEVER} for none. */
+    public long ttlMillis() {
+        long millis = forRefresh().millis();
+        return millis < 0 ? Expiry.NEVER : millis;
+    }
 }

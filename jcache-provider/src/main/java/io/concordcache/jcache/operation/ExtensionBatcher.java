@@ -6,7 +6,6 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -39,8 +38,6 @@ final class ExtensionBatcher {
     /** The approximate heap size of a read without its key, which exceeds its encoded size. */
     private static final int READ_BYTES = 128;
 
-    private static final long RECHECK_MILLIS = 10_000;
-
     private static final class Read {
         final ExpiryRule rule;
         final long version;
@@ -69,10 +66,8 @@ final class ExtensionBatcher {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isDraining = new AtomicBoolean();
-    private final AtomicLong nextCheckMillis = new AtomicLong(Long.MIN_VALUE);
     private final RateLimitedLogger refusals =
             new RateLimitedLogger(LoggerFactory.getLogger(AccessExpiry.class), 1, Duration.ofMinutes(1));
-    private volatile int level = FeatureLevel.INITIAL;
     private volatile boolean isClosed;
 
     ExtensionBatcher(CacheClient client, ExpiryEvaluator expiry, Executor executor, LongSupplier nanoTime) {
@@ -101,25 +96,10 @@ final class ExtensionBatcher {
                 task, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor));
     }
 
-    /** Reads the feature level in the background, unless that was tried recently. */
-    void checkLevel() {
-        long now = millis();
-        long due = nextCheckMillis.get();
-        if (now >= due && nextCheckMillis.compareAndSet(due, now + RECHECK_MILLIS)) {
-            runAfter(0, () -> level = client.store().featureLevel(client.cacheId()));
-        }
-    }
-
-    /** Defers the extension for a read. Returns false under a custom policy, at a lower feature level, or if too many are pending. */
+    /** Defers the extension for a read. Returns false under a custom policy, or if too many are pending. */
     boolean offer(Bytes key, long version, long deadlineMillis) {
         ExpiryRule rule = expiry.currentRule();
         if (rule == null || isClosed) {
-            return false;
-        }
-        if (level < FeatureLevel.EXACT_EXPIRY) {
-            checkLevel();
-        }
-        if (level < FeatureLevel.DEFERRED_ACCESS) {
             return false;
         }
         long now = millis() + 1; // rounded up, so that no entry expires early
@@ -172,11 +152,8 @@ final class ExtensionBatcher {
         long age = Math.max(0, millis() - read.atMillis);
         Condition when = new Condition.VersionIs(read.version);
         if (read.rule.onUpdate().equals(Expiry.UNCHANGED)) { // such an update inherits the extension
-            when = level < FeatureLevel.EXACT_EXPIRY
-                    ? Condition.PRESENT
-                    : new Condition.NotRemoved(
-                            read.version,
-                            age + client.store().operationTimeout().toMillis());
+            when = new Condition.NotRemoved(
+                    read.version, age + client.store().operationTimeout().toMillis());
         }
         Mutation extend = new Mutation.Extend(expiry.toExtendBy(read.rule.onAccess()), age, read.deadlineMillis);
         return new Command.Write(client.cacheId(), key, when, extend);
@@ -200,8 +177,7 @@ final class ExtensionBatcher {
         for (Map.Entry<Bytes, Read> each : reads.entrySet()) {
             Bytes key = each.getKey();
             Read read = each.getValue();
-            if (level < FeatureLevel.DEFERRED_ACCESS
-                    || now - read.atMillis >= read.rule.onAccess().millis()) {
+            if (now - read.atMillis >= read.rule.onAccess().millis()) {
                 remove(key, read);
             } else if (!read.isInFlight || isClosed) {
                 if (!batch.isEmpty() && size + sizeOf(key) > MAX_BATCH_BYTES) {
@@ -227,11 +203,9 @@ final class ExtensionBatcher {
         batch.forEach((key, read) -> writes.add(write(key, read)));
         return client.send(new Command.Batch(client.cacheId(), writes)).whenComplete((outcomes, failure) -> {
             reportIfRefused(failure);
-            if (failure == null) {
-                batch.forEach(this::remove);
-            } else if (Causes.of(failure) instanceof RequestRejectedException rejected
-                    && !expiry.fallBackToRule(sent, rejected)) {
-                level = FeatureLevel.INITIAL; // the store may be another one now, at a lower level
+            if (failure == null
+                    || (Causes.of(failure) instanceof RequestRejectedException rejected
+                            && !expiry.fallBackToRule(sent, rejected))) {
                 batch.forEach(this::remove);
             } else {
                 batch.values().forEach(read -> read.isInFlight = false);

@@ -9,7 +9,6 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -142,9 +141,9 @@ public final class LoadPath<K, V> {
 
     private Command.Write guarded(Bytes key, Bytes value, long stamp) {
         Mutation put = new Mutation.Put(value, expiry.forCreation());
-        long token = stamp != Stamp.ZERO && client.loadObserver().marksLoads() ? Command.Write.LOAD : 0;
+        long token = client.loadObserver().marksLoads() ? Command.Write.LOAD : 0;
         return new Command.Write(
-                client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, token);
+                client.cacheId(), key, new Condition.AbsentSince(stamp), put, Returning.VALUE_BEFORE, token);
     }
 
     /** In a full store only checks the conditions, so that waiters still share a current value and do not load one after the other. */
@@ -363,7 +362,7 @@ public final class LoadPath<K, V> {
      * @throws CacheRejectedException if the store is full; the entries that they would have replaced are removed
      */
     public int replace(Map<Bytes, Bytes> values, long stamp) {
-        Condition when = stamp == Stamp.ZERO ? Condition.ANY : new Condition.UnwrittenSince(stamp);
+        Condition when = new Condition.UnwrittenSince(stamp);
         List<Outcome> outcomes = new PolicyPuts(client, expiry).putAll(values, when, this::writeOrRemove);
         int stored = (int) outcomes.stream().filter(Outcome::held).count();
         client.loads().refused.add(outcomes.size() - stored);

@@ -218,6 +218,9 @@ final class OptimisticUpdater {
 
     /** @param stamp see {@link CacheClient#loadStamp}; 0 to accept any absence */
     static Condition unchanged(@Nullable EntrySnapshot seen, long stamp) {
-        return seen == null ? CacheClient.absentSince(stamp) : new Condition.VersionIs(seen.version());
+        if (seen != null) {
+            return new Condition.VersionIs(seen.version());
+        }
+        return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
     }
 }

@@ -8,7 +8,6 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.ReadLevel;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Gives puts the TTL of a creation or of an update, without a condition that could fail for a part of a batch. Thread-safe; blocks.
  *
  * <p>A custom policy is asked only for the case that a read predicts, as the TCK requires. If an entry appears or disappears before the
- * write, its TTL is corrected afterwards. So is that of a changed rule below {@link FeatureLevel#EXACT_EXPIRY}.
+ * write, its TTL is corrected afterwards.
  */
 final class PolicyPuts {
     /** After this many lost races, a correction locks its key. */
@@ -48,9 +47,7 @@ final class PolicyPuts {
             return new Mutation.Put(value, expiry.forAny());
         }
         ExpiryRule rule = expiry.currentRule();
-        return rule != null && client.supports(FeatureLevel.EXACT_EXPIRY)
-                ? new Mutation.Put(value, rule.onUpdate(), rule.onCreation())
-                : null;
+        return rule != null ? new Mutation.Put(value, rule.onUpdate(), rule.onCreation()) : null;
     }
 
     /** Passes one write for each value to a single call of {@code batch}, and returns its outcomes. */
@@ -78,13 +75,12 @@ final class PolicyPuts {
         if (exists) {
             return expectingUpdate(new Mutation.Put(value, expiry.forUpdate()));
         }
-        Expiry ttl = expiry.forCreation();
-        return new Mutation.Put(value, client.supports(FeatureLevel.EXACT_EXPIRY) ? Expiry.UNCHANGED : ttl, ttl);
+        return new Mutation.Put(value, Expiry.UNCHANGED, expiry.forCreation());
     }
 
     /** Adds a provisional TTL for a creation, which lasts until its correction, and makes no entry eternal if that fails. */
     Mutation expectingUpdate(Mutation.Put update) {
-        return expiry.isEvaluatedLocally() && client.supports(FeatureLevel.EXACT_EXPIRY)
+        return expiry.isEvaluatedLocally()
                 ? new Mutation.Put(update.value(), update.expiry(), Expiry.after(provisionalMillis()))
                 : update;
     }

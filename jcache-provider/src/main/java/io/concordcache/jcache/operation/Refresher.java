@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refresh-ahead for one cache: reloads old entries when they are hit, in the background or in the caller's thread. The result is guarded like a
- * load, or at feature level 1 by the version that was hit, so it can neither resurrect a removed key nor overwrite a
+ * load, so it can neither resurrect a removed key nor overwrite a
  * newer value. Thread-safe.
  */
 public final class Refresher<K, V> {
@@ -119,21 +119,17 @@ public final class Refresher<K, V> {
             this.key = key;
             this.version = version;
             this.token = token;
-            this.when = condition(client.loadStamp(token));
-        }
-
-        private Condition condition(long stamp) {
-            return stamp == Stamp.ZERO ? new Condition.VersionIs(version) : new Condition.UnwrittenSince(stamp);
+            this.when = new Condition.UnwrittenSince(client.loadStamp(token));
         }
 
         /** Replaces the entry, or removes it if the value is null, unless it was written after the load timestamp. Works also after {@link #close}. */
         public boolean store(@Nullable Bytes value, long stamp) {
-            if (value == null || stamp == Stamp.ZERO || !client.loadObserver().marksLoads()) {
-                return replace(key, value, condition(stamp), 0);
+            if (value == null || !client.loadObserver().marksLoads()) {
+                return replace(key, value, new Condition.UnwrittenSince(stamp), 0);
             }
             // The check ignores loads. The write does not, so it cannot replace one that followed the claim.
-            Command.Write check =
-                    new Command.Write(client.cacheId(), key, condition(stamp), new Mutation.Touch(Expiry.UNCHANGED));
+            Command.Write check = new Command.Write(
+                    client.cacheId(), key, new Condition.UnwrittenSince(stamp), new Mutation.Touch(Expiry.UNCHANGED));
             if (!client.tryWrites(List.of(check)).get(0).held()) {
                 client.loads().refused.increment();
                 return false;

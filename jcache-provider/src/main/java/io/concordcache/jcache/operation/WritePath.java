@@ -11,7 +11,6 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -426,9 +425,7 @@ public final class WritePath<K, V> {
 
     /** Invalidates all in-flight loads, whose keys an iteration cannot find. */
     public void fenceLoads() {
-        if (client.loadStamp() != Stamp.ZERO) {
-            var unused = client.execute(new Command.FenceLoads(client.cacheId()));
-        }
+        var unused = client.execute(new Command.FenceLoads(client.cacheId()));
     }
 
     /**

@@ -12,7 +12,6 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,8 +51,7 @@ final class WriteThrough {
      * A replicated key lock.
      *
      * @param version the entry's version when it was locked, or 0 if there was none
-     * @param stamp the timestamp after which no other node may have written the key; 0 if the feature level does not
-     *     support this check
+     * @param stamp the timestamp after which no other node may have written the key
      */
     record Lock(Bytes key, long token, long version, long stamp) {}
 
@@ -118,7 +116,7 @@ final class WriteThrough {
     boolean putLoaded(Bytes key, Bytes value, long stamp, Runnable writer) {
         try (Locks held = new Locks()) {
             long version = held.lock(key).beforeVersion();
-            if (stamp != Stamp.ZERO && !held.isLoadCurrent(key, stamp)) {
+            if (!held.isLoadCurrent(key, stamp)) {
                 client.loads().refused.increment();
                 if (version == 0) {
                     client.loadObserver().onRefused(stamp);
@@ -192,7 +190,6 @@ final class WriteThrough {
             Lock lock = of(key);
             return lock.version == version
                     && (version != 0
-                            || stamp == Stamp.ZERO
                             || client.write(client.absenceCheck(key, stamp, lock.token))
                                     .held());
         }
@@ -278,7 +275,7 @@ final class WriteThrough {
 
         /** Stores several values as one change, even if some of their entries have expired or been evicted under the lock. */
         private List<Outcome> applyTogether(List<Command.Write> writes) {
-            if (writes.size() < 2 || isPartitioned() || of(writes.get(0).key()).stamp == Stamp.ZERO) {
+            if (writes.size() < 2 || isPartitioned()) {
                 return apply(writes);
             }
             PolicyPuts puts = new PolicyPuts(client, expiry);
@@ -320,7 +317,7 @@ final class WriteThrough {
                 Expiry ttl = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
                 // Slots that move to a shard invalidate its load timestamps, but a lock moves with its key.
                 Condition absent =
-                        isPartitioned() ? new Condition.AbsentUnderLock() : CacheClient.absentSince(lock.stamp);
+                        isPartitioned() ? new Condition.AbsentUnderLock() : new Condition.AbsentSince(lock.stamp);
                 Outcome created = CacheClient.unlessFull(() -> client.write(
                         write(lock, new Mutation.Put(put.value(), ttl)).when(absent)));
                 if (created != null && created.held()) {
@@ -334,7 +331,7 @@ final class WriteThrough {
         private Command.Write write(Lock lock, Mutation then) {
             Condition when = then instanceof Mutation.Remove
                     ? Condition.ANY
-                    : lock.version == 0 ? CacheClient.absentSince(lock.stamp) : new Condition.VersionIs(lock.version);
+                    : lock.version == 0 ? new Condition.AbsentSince(lock.stamp) : new Condition.VersionIs(lock.version);
             return new Command.Write(client.cacheId(), lock.key, when, then, Returning.NOTHING, lock.token);
         }
 

@@ -10,7 +10,6 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
@@ -49,8 +48,7 @@ class ExtensionBatcherTest {
     }
 
     /** Leaves an entry that was written 100 ms ago. */
-    private void open(int level) {
-        store.execute(new Command.SetLevel(level));
+    private void open() {
         long cache = store.execute(new Command.CreateCache(new CacheDefinition(
                         "c", touched(TTL), CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>())))
                 .afterVersion();
@@ -62,8 +60,7 @@ class ExtensionBatcherTest {
                         : method.invoke(store, arguments));
         client = new CacheClient(failing, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
         batcher = new ExtensionBatcher(client, expiry, background::add, () -> millis * 1_000_000);
-        batcher.checkLevel();
-        runNextTask();
+
         client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
         millis += 100;
     }
@@ -84,7 +81,7 @@ class ExtensionBatcherTest {
 
     @Test
     void aRetriedExtensionCountsFromTheRead() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         assertThat(read(KEY)).isTrue();
         failures.add(new StoreUnavailableException("down"));
         runNextTask();
@@ -97,7 +94,7 @@ class ExtensionBatcherTest {
 
     @Test
     void closingExtendsALockedKey() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         assertThat(read(KEY)).isTrue();
         client.lock(KEY);
         assertThat(batcher.close()).isCompleted();
@@ -107,7 +104,7 @@ class ExtensionBatcherTest {
 
     @Test
     void aNewerValueKeepsItsOwnTtl() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         assertThat(read(KEY)).isTrue();
         client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.after(TTL - 50)));
         runNextTask();
@@ -116,7 +113,7 @@ class ExtensionBatcherTest {
 
     @Test
     void anExpiredEntryIsNotRevived() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         assertThat(read(KEY)).isTrue();
         millis += TTL - 50;
         runNextTask();
@@ -125,7 +122,7 @@ class ExtensionBatcherTest {
 
     @Test
     void anAmendedTtlApplies() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         expiry.overrideWith(touched(2 * TTL));
         assertThat(read(KEY)).isTrue();
         runNextTask();
@@ -134,7 +131,7 @@ class ExtensionBatcherTest {
 
     @Test
     void aReaderThatMayNotStateATtlExtendsByTheFirstRule() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         expiry.overrideWith(touched(2 * TTL));
         assertThat(read(KEY)).isTrue();
         failures.add(new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "read only"));
@@ -154,7 +151,7 @@ class ExtensionBatcherTest {
 
     @Test
     void aRefusalIsReported() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
         Logger log = Logger.getLogger(AccessExpiry.class.getName());
         log.setFilter(line -> !warnings.add(line.getMessage()));
@@ -170,28 +167,12 @@ class ExtensionBatcherTest {
 
     @Test
     void pendingReadsAreBounded() {
-        open(FeatureLevel.DEFERRED_ACCESS);
+        open();
         assertThat(IntStream.range(0, 1_000)
                         .filter(i -> read(Bytes.wrap(
                                 ByteBuffer.allocate(16 << 10).putInt(i).array())))
                         .count())
                 .isBetween(500L, 512L);
-        runNextTask();
-        assertThat(read(KEY)).isTrue();
-    }
-
-    @Test
-    void aLowerLevelTouchesAtOnceUntilItIsRaised() {
-        open(FeatureLevel.GUARDED_LOADS);
-        assertThat(read(KEY)).isFalse();
-        Entry entry = client.get(KEY, null);
-        new AccessExpiry(client, expiry, task -> {}).record(KEY, entry.version(), entry.expiresAtMillis());
-        assertThat(ttl()).isEqualTo(TTL);
-
-        store.execute(new Command.SetLevel(FeatureLevel.DEFERRED_ACCESS));
-        millis += 60_000;
-        client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
-        assertThat(read(KEY)).isFalse();
         runNextTask();
         assertThat(read(KEY)).isTrue();
     }

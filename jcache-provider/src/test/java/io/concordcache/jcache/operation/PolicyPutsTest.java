@@ -8,7 +8,6 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
@@ -25,12 +24,9 @@ class PolicyPutsTest {
 
     /** Another client writes the key before each batch of corrections. A TTL of -1 keeps the deadline. */
     @ParameterizedTest
-    @CsvSource({"1, -1, 500", "1, 70, 70", "3, -1, 500", "3, 70, 70", "4, -1, 500", "4, 70, 70"})
-    void aCorrectionReplacesOnlyTheProvisionalDeadline(int level, long otherTtl, long expectedTtl) {
+    @CsvSource({"-1, 500", "70, 70"})
+    void aCorrectionReplacesOnlyTheProvisionalDeadline(long otherTtl, long expectedTtl) {
         LocalStore store = new LocalStore(() -> NOW);
-        if (level > FeatureLevel.INITIAL) {
-            store.execute(new Command.SetLevel(level));
-        }
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         Command other = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, new Expiry(otherTtl)));

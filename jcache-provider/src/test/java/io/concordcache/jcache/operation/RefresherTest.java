@@ -8,7 +8,6 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
@@ -35,7 +34,7 @@ class RefresherTest {
 
     @BeforeEach
     void open() {
-        store.execute(new Command.SetLevel(FeatureLevel.LATEST));
+
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         CacheStore pausing = (CacheStore) Proxy.newProxyInstance(

@@ -104,6 +104,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -300,7 +301,8 @@ final class MemberComponents {
             gracefulShutdown = null;
             service = null;
             levels = new FeatureLevelUpgrader(replica, backgroundCommit, null, settings.operationTimeout());
-            levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, levels::raise);
+            levelReconciler =
+                    new FeatureLevelReconciler(settings.featureLevel(), replica::level, levels::raise, Map::of);
             return;
         }
         memberCheck = tls == null
@@ -328,7 +330,8 @@ final class MemberComponents {
                 budgets,
                 statusReporter,
                 readiness);
-        levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
+        levelReconciler =
+                new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel, this::releases);
         gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
         PeerHandler peerHandler = new PeerHandler(
@@ -375,6 +378,12 @@ final class MemberComponents {
                 ? new Response.Memory(
                         registrations.memory().use(), registrations.memory().dataBounds())
                 : null;
+    }
+
+    private Map<String, String> releases() {
+        return admin == null
+                ? Map.of()
+                : admin.releases(otherMembers().stream().map(Member::id).toList());
     }
 
     private boolean peersAllowLease() {

@@ -54,6 +54,10 @@ final class MemberLifecycle implements ExitHook.Task {
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private static final long CONNECT_PAUSE_MILLIS = 20;
+
+    /** For this long, a new store does not log why its feature level is not raised, since its leader may still be starting. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** How often to check whether Ratis has stopped the server and whether it can be restarted. */
     private static final long SUPERVISE_MILLIS = 500;
 
@@ -131,7 +135,9 @@ final class MemberLifecycle implements ExitHook.Task {
         components.lockLanes.start();
         components.backgroundCommit.start();
         if (cluster == null || !needsOperatorToAdd(cluster)) {
-            components.levelReconciler.start(isNew);
+            if (!awaitLevel(isNew)) {
+                return false;
+            }
             repeat(components.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
         }
         repeat(
@@ -231,6 +237,53 @@ final class MemberLifecycle implements ExitHook.Task {
         var unused = components.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Waits until the store has a feature level at which this member may serve; false if the incarnation ends first. The member replicates meanwhile, so
+     * that an operator can finalize the cluster.
+     */
+    private boolean awaitLevel(boolean isNew) {
+        if (components.levelReconciler.mayServe()) {
+            return true;
+        }
+        StartDeadline deadline = StartDeadline.of(components.directory.path());
+        long reportAt = System.nanoTime() + (isNew ? QUIET_NANOS : 0);
+        String reported = null;
+        while (!components.levelReconciler.mayServe()) {
+            if (ended().isDone()) {
+                return false;
+            }
+            requireOpen();
+            String obstacle = components.levelReconciler.raiseForStart(isNew);
+            if (deadline.hasPassed(false)) {
+                throw notServed(
+                        deadline, Objects.requireNonNullElse(obstacle, "it did not catch up; see concord status"));
+            }
+            if (obstacle != null && !obstacle.equals(reported) && System.nanoTime() - reportAt >= 0) {
+                LOG.warn("The member in {} waits before it serves: {}", components.directory.path(), obstacle);
+                components.statusReporter.setStartProgress(obstacle);
+                reported = obstacle;
+            }
+            if (!components.levelReconciler.mayServe()) {
+                components.replicaSupervisor.superviseStart();
+                pauseStart(reported == null ? START_PAUSE_MILLIS : CATCH_UP_POLL_MILLIS);
+            }
+        }
+        components.statusReporter.setStartProgress(null);
+        return true;
+    }
+
+    private StartException notServed(StartDeadline deadline, String why) {
+        return new StartException("the member in " + components.directory.path() + " did not serve within "
+                + deadline.seconds() + " s: " + why);
+    }
+
+    private void requireOpen() {
+        if (components.closed.get()) {
+            throw new StartException("the store was closed while it was starting");
+        }
+        requireReadable();
+    }
+
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
         StartDeadline deadline = StartDeadline.of(components.directory.path());
@@ -254,9 +307,9 @@ final class MemberLifecycle implements ExitHook.Task {
             if (deadline.hasPassed(hasSeenLeader)) {
                 String usual =
                         components.statusReporter.leader() == null ? "no leader was elected" : "it did not catch up";
-                throw new StartException("the member in " + components.directory.path() + " did not serve within "
-                        + deadline.seconds() + " s: "
-                        + Objects.requireNonNullElse(
+                throw notServed(
+                        deadline,
+                        Objects.requireNonNullElse(
                                 components.statusReporter.problem(), usual + "; see concord status"));
             }
             pauseStart(START_PAUSE_MILLIS);
@@ -267,10 +320,7 @@ final class MemberLifecycle implements ExitHook.Task {
         if (ended().isDone()) {
             return false;
         }
-        if (components.closed.get()) {
-            throw new StartException("the store was closed while it was starting");
-        }
-        requireReadable();
+        requireOpen();
         try {
             new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
         } catch (IOException e) {

@@ -39,7 +39,6 @@ import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Succession;
-import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -350,7 +349,7 @@ public final class MemberStore implements InstrumentedStore {
 
     @Override
     public long loadStamp() {
-        return components().replica.loadStamp();
+        return Math.max(1, components().replica.loadStamp());
     }
 
     @Override
@@ -410,9 +409,7 @@ public final class MemberStore implements InstrumentedStore {
 
     @Override
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
-        return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore)
-                || (components().replica.level() < Epochs.LEVEL
-                        && InstrumentedStore.super.checkLost(cacheId, rollbacksBefore, remaining));
+        return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore);
     }
 
     @Override

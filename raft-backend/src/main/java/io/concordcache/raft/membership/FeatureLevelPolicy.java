@@ -1,8 +1,11 @@
 package io.concordcache.raft.membership;
 
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,7 @@ public final class FeatureLevelPolicy {
 
     /**
      * On the leader: returns null if every member of its configuration, learners included, has confirmed that it
-     * supports the level.
+     * supports the level. Every supported release has {@link FeatureLevel#MINIMUM}, so that level needs no response.
      */
     public static @Nullable Blocked raise(ProbeResults peers, int target) {
         ProbeResult own = peers.own();
@@ -39,10 +42,29 @@ public final class FeatureLevelPolicy {
         List<Member> silent = own.all().stream()
                 .filter(member -> peers.from(member, own.clusterId()) == null)
                 .toList();
-        return silent.isEmpty()
+        return silent.isEmpty() || target <= FeatureLevel.MINIMUM
                 ? null
                 : new Blocked(
                         "no response from " + silent + ", which may run an older release; start or remove them", true);
+    }
+
+    /**
+     * Returns why a starting member must not raise an existing store to {@link FeatureLevel#MINIMUM}, or null if it may. While members of another release
+     * run, the operator decides that.
+     *
+     * @param releases those of the members that respond, by id
+     */
+    public static @Nullable String rollingUpgradeRefusal(int level, Map<String, String> releases) {
+        List<String> others = releases.entrySet().stream()
+                .filter(member -> !member.getValue().equals(ConcordRelease.VERSION))
+                .map(member -> member.getKey() + " runs " + member.getValue())
+                .sorted()
+                .toList();
+        return others.isEmpty()
+                ? null
+                : "a rolling upgrade needs a finalized cluster, but this one is at feature level " + level + ", and "
+                        + String.join(", ", others)
+                        + "; run 'concord upgrade finalize', or stop all members before you upgrade them";
     }
 
     /** Returns why a member cannot join a cluster at this level, or null if it can. */

@@ -2,7 +2,6 @@ package io.concordcache.raft.shard;
 
 import static io.concordcache.raft.shard.TopologyEditor.refused;
 
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.ShardIdentity;
@@ -131,8 +130,6 @@ final class ShardAddition {
                     + " belong to another cluster; check the addresses. If this home shard replaces one that lost its data, restart them with --home";
         } else if (candidate.ordinaryCaches() > 0) {
             return these + " hold caches of their own, so they are another cluster; check the addresses";
-        } else if (candidate.level() < FeatureLevel.PARTITIONED_CACHES) {
-            return these + " are at feature level " + candidate.level() + "; run 'concord upgrade finalize' on them";
         }
         // Otherwise the new shard could get the id of a forgotten one.
         return home.isSuspended()

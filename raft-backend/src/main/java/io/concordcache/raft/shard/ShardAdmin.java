@@ -2,7 +2,6 @@ package io.concordcache.raft.shard;
 
 import static io.concordcache.raft.shard.TopologyEditor.refused;
 
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.move.ChangeEffects;
@@ -68,15 +67,6 @@ public final class ShardAdmin implements ShardChange.Handler {
         changeShards(ShardChange.of(ShardChange.Kind.EVICT, ""));
     }
 
-    private static void requireEvictionSupport(ClusterView view) {
-        for (Topology.Shard shard : view.reachable()) {
-            if (view.state(shard.id()).level() < FeatureLevel.SHARD_RECOVERY) {
-                throw refused("--evict needs feature level " + FeatureLevel.SHARD_RECOVERY
-                        + "; run 'concord upgrade finalize' on the shard '" + shard.name() + "'");
-            }
-        }
-    }
-
     /** A client leaves the change to a server, which may reach shards that the client does not. */
     @Override
     public List<String> changeShards(ShardChange change) {
@@ -107,7 +97,7 @@ public final class ShardAdmin implements ShardChange.Handler {
         List<String> shortfalls = RemovalCapacity.shortfalls(store, view, after);
         boolean mayEvict = change.kind() == ShardChange.Kind.REMOVE_EVICTING;
         if (mayEvict) {
-            requireEvictionSupport(view);
+
             shortfalls.forEach(shortfall -> effects.add(ChangeEffects.ofEviction(shortfall)));
         } else if (!shortfalls.isEmpty() && !after.equals(view.topology())) {
             throw refused(
@@ -125,7 +115,7 @@ public final class ShardAdmin implements ShardChange.Handler {
 
     private List<String> checkedEviction(ShardChange change) {
         ClusterView view = view(store.operationTimeout());
-        requireEvictionSupport(view);
+
         List<String> shortfalls = RemovalCapacity.shortfalls(store, view, view.topology());
         if (!change.isDryRun()) {
             editor.execute(new RecoveryStep.AllowEviction(true));

@@ -13,12 +13,12 @@ public final class ShardClients {
     private ShardClients() {}
 
     /**
-     * Connects a client. Blocks as {@link ClientStore#connect} does.
+     * Connects an operator's client, at any feature level. Blocks as {@link ClientStore#connect} does.
      *
      * @throws StartException if no server of the home shard responds, or they reject this client
      */
     public static RoutingStore connect(ClientSettings settings) {
-        return new RoutingClientFactory().connect(settings);
+        return RoutingClientFactory.connectForOperator(settings);
     }
 
     /** Returns a connector with which a server reaches the other shards, as a client with its own certificate. */

@@ -2,7 +2,6 @@ package io.concordcache.raft.shard;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
@@ -161,8 +160,7 @@ public final class ShardCoordinator implements AutoCloseable {
             }
         } else if (local.registry().mayEvict()) {
             execute(new RecoveryStep.AllowEviction(false));
-        } else if (local.level() >= FeatureLevel.SHARD_RECOVERY
-                && (!local.partitions().isEmpty() || local.registry().isEnrolled())
+        } else if ((!local.partitions().isEmpty() || local.registry().isEnrolled())
                 && !local.registry().equals(wanted)) {
             execute(new RecoveryStep.Enroll(identity.epoch(), identity.topology(), wanted));
         }

@@ -112,8 +112,8 @@ class ReplaceTest {
     @Test
     void aLockedKeyIsRestoredAfterItsLockExpires() {
         long a = create(store, "a", "text", BOUND);
-        var unused = store.execute(new Command.SetLevel(2)); // from this level on, locks survive a clear
-        unused = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
+
+        var unused = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
         assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
         assertRestored(store);
     }

@@ -10,9 +10,7 @@ public enum StoreRole {
     MEMBER,
     CLIENT,
     /** A client of three shards, with all caches partitioned. */
-    PARTITIONED,
-    /** A single node at feature level 2. */
-    LEVEL_2;
+    PARTITIONED;
 
     /** The roles of {@link BasicRoles}. */
     public static final List<StoreRole> BASIC = List.of(SINGLE_NODE, MEMBER, CLIENT);

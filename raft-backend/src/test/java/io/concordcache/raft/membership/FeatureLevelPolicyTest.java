@@ -9,6 +9,7 @@ import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
 import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import org.junit.jupiter.api.Test;
@@ -34,9 +35,11 @@ class FeatureLevelPolicyTest {
     }
 
     @Test
-    void aSilentMemberOrAnotherAtItsAddressBlocksItTemporarily() {
-        FeatureLevelPolicy.Blocked blocked =
-                FeatureLevelPolicy.raise(peers(member(A), member(B), member(C).of(new ClusterId(9, 0))), 2);
+    void aSilentMemberOrAnotherAtItsAddressBlocksOnlyLevelsAboveTheMinimum() {
+        ProbeResults probes = peers(member(A), member(B), member(C).of(new ClusterId(9, 0)));
+        assertThat(FeatureLevelPolicy.raise(probes, FeatureLevel.MINIMUM)).isNull();
+
+        FeatureLevelPolicy.Blocked blocked = FeatureLevelPolicy.raise(probes, FeatureLevel.MINIMUM + 1);
 
         assertThat(blocked.why()).contains("c=c:1", "d=d:1", "start or remove");
         assertThat(blocked.isTransient()).isTrue();

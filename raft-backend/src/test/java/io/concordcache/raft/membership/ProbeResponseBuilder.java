@@ -1,5 +1,6 @@
 package io.concordcache.raft.membership;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
@@ -102,7 +103,7 @@ final class ProbeResponseBuilder {
                 leader,
                 THREE,
                 replicas,
-                new Response.Details(clusterId, lastTerm, 2, 0));
+                new Response.Details(clusterId, lastTerm, FeatureLevel.LATEST + 1, 0));
     }
 
     static ProbeResults peers(ProbeResponseBuilder own, ProbeResponseBuilder... others) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardState;
@@ -166,7 +165,7 @@ public final class LocalShards implements AutoCloseable {
     /** Starts a group without adding it, and returns its servers. */
     List<Member> start(String name) {
         Shard shard = new Shard();
-        shard.store.execute(new Command.SetLevel(FeatureLevel.LATEST));
+
         shards.put(name, shard);
         return servers(name);
     }

@@ -39,9 +39,6 @@ class OlderShardMoveIT extends ClusterFixture {
         assertThat(onB).isBetween(1, ENTRIES - 1);
         assertThat(orders.read()).isEqualTo(entries("v"));
 
-        servers.forEach(server -> server.concord("upgrade finalize --yes").succeeded());
-        assertThat(orders.read()).isEqualTo(entries("v"));
-
         servers.forEach(ServerProcess::stop);
         ServerCluster.startAll(servers);
         assertThat(orders.awaitBalancedWith(b)).isEqualTo(onB);

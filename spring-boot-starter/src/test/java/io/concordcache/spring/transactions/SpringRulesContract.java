@@ -429,9 +429,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         String key = newKey();
         context.getBean(JCacheCacheManager.class).getCache("prices").put(key, "preloaded");
 
-        // Without a lock, another instance's load is stored, and looks like a direct put.
-        SpringMethods reader = hasSoftLocks() ? spring : bean;
-        bean.evictEarly(key, () -> bean.newTransaction(() -> elsewhere(() -> reader.get(key, () -> "old"))));
+        bean.evictEarly(key, () -> bean.newTransaction(() -> elsewhere(() -> spring.get(key, () -> "old"))));
 
         assertThat(read(key, "new")).isEqualTo("new");
     }

@@ -110,13 +110,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    class WithoutSoftLocks extends SpringRulesContract {
-        WithoutSoftLocks() {
-            super(StoreRole.LEVEL_2);
-        }
-    }
-
-    @Nested
     class WithTheTransactionAdviceOutside extends SpringRulesContract {
         WithTheTransactionAdviceOutside() {
             super(StoreRole.SINGLE_NODE, TransactionsOutside.class);

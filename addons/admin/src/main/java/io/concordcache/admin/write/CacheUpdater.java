@@ -59,7 +59,7 @@ public final class CacheUpdater {
     }
 
     private Command.Write withCurrentExpiry(Command.Write write) {
-        return Definitions.resolveExpiry(store, cache, write);
+        return Definitions.resolveExpiry(cache, write);
     }
 
     private Outcome checked(Outcome outcome) {

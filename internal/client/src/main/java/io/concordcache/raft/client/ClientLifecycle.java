@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ConcordRelease;
@@ -11,10 +12,15 @@ import io.concordcache.raft.wire.Request;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects a client to its cluster, keeps its list of members current, and stops it. Thread-safe. */
 final class ClientLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientLifecycle.class);
+    private static final long LEVEL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int IDLE_REFRESH_INTERVALS = 4;
     private static final long FIRST_MOVE_MILLIS = 1_000;
 
@@ -68,6 +74,33 @@ final class ClientLifecycle {
                     "no server of " + settings.servers() + " serves the cluster '" + settings.clusterName()
                             + "' within " + settings.operationTimeout().toMillis() + " ms: " + e.getMessage(),
                     e);
+        }
+    }
+
+    /**
+     * Waits until the store has {@link FeatureLevel#MINIMUM}, which a new one reaches within moments. In an outage it returns, because the servers reject any
+     * command above their level anyway.
+     *
+     * @throws StartException after stopping the client
+     */
+    void awaitMinimumLevel() {
+        long began = System.nanoTime();
+        try {
+            while (!servers.log().hasEpochs() && components.breaker.outage() == null) { // only that level has epochs
+                int level = components.shardReads.shardState().level();
+                if (level >= FeatureLevel.MINIMUM) {
+                    return;
+                }
+                if (System.nanoTime() - began > settings.operationTimeout().toNanos()) {
+                    stop();
+                    throw new StartException("cannot use the servers " + settings.servers()
+                            + ": they are at feature level " + level + ", but this release needs level "
+                            + FeatureLevel.MINIMUM + "; run 'concord upgrade finalize' on them first");
+                }
+                LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
+            }
+        } catch (StoreException e) {
+            LOG.debug("The feature level cannot be read", e);
         }
     }
 

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -60,11 +61,21 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
      * Connects to a cluster and waits until it is available. With {@link ClientSettings#startWithoutServers} it returns
      * after the operation timeout in any case, in an {@link #outage}.
      *
-     * @throws StartException if no server responds within the timeout, or the servers belong to another cluster or
-     *     reject this client
+     * @throws StartException if no server responds within the timeout, or the servers belong to another cluster,
+     *     reject this client or are below {@link FeatureLevel#MINIMUM}
      */
     public static ClientStore connect(ClientSettings settings) {
+        return connect(settings, null, null).withMinimumLevel();
+    }
+
+    /** As {@link #connect}, but also to a cluster below {@link FeatureLevel#MINIMUM}, which an operator may have to back up or finalize. */
+    static ClientStore connectForOperator(ClientSettings settings) {
         return connect(settings, null, null);
+    }
+
+    private ClientStore withMinimumLevel() {
+        lifecycle.awaitMinimumLevel();
+        return this;
     }
 
     /**
@@ -74,7 +85,7 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
      * @throws StartException as {@link #connect}
      */
     public static ClientStore connectShard(String shard, ClientSettings settings) {
-        return connect(settings, shard, null);
+        return connect(settings, shard, null).withMinimumLevel();
     }
 
     /**
@@ -87,18 +98,19 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     public ClientStore connectShard(String shard, List<Member> shardServers) {
         ClientSettings settings = components.settings;
         ClientStore store = connect(
-                new ClientSettings(
-                        settings.clusterName(),
-                        shardServers,
-                        settings.tls(),
-                        settings.token(),
-                        settings.operationTimeout(),
-                        settings.limits(),
-                        settings.readLease(),
-                        false,
-                        settings.readLeaseKeepAlive()),
-                shard,
-                components);
+                        new ClientSettings(
+                                settings.clusterName(),
+                                shardServers,
+                                settings.tls(),
+                                settings.token(),
+                                settings.operationTimeout(),
+                                settings.limits(),
+                                settings.readLease(),
+                                false,
+                                settings.readLeaseKeepAlive()),
+                        shard,
+                        components)
+                .withMinimumLevel();
         components.meters.include(store.counters());
         return store;
     }

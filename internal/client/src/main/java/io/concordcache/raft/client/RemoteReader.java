@@ -200,8 +200,7 @@ final class RemoteReader {
     }
 
     long loadStamp() {
-        long read = loadStamp.get();
-        return read == Stamp.ZERO ? read : Math.max(read, writeStamp.get());
+        return Math.max(1, Math.max(loadStamp.get(), writeStamp.get()));
     }
 
     long lastStamp() {

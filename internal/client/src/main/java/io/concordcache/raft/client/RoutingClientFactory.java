@@ -9,7 +9,15 @@ import io.concordcache.raft.store.Member;
 public final class RoutingClientFactory implements ClientFactory {
     @Override
     public RoutingStore connect(ClientSettings settings) {
-        ClientStore home = ClientStore.connect(settings);
+        return route(ClientStore.connect(settings));
+    }
+
+    /** As {@link #connect}, but at any feature level of the home shard. */
+    public static RoutingStore connectForOperator(ClientSettings settings) {
+        return route(ClientStore.connectForOperator(settings));
+    }
+
+    private static RoutingStore route(ClientStore home) {
         return new RoutingStore(
                 home,
                 shard -> home.connectShard(

@@ -207,15 +207,12 @@ final class ClusterSettingTable {
 
     static final Setting<Long> FEATURE_LEVEL = Setting.of(
                     "feature-level",
-                    SettingType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
+                    SettingType.count("level", FeatureLevel.MINIMUM, FeatureLevel.LATEST)
                             .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
                     (long) MemberSettings.AUTO_LEVEL,
                     "The feature level to which Concord raises the store as soon as all members support it. With"
-                            + " `auto`, a new store starts at the newest level, and an existing store keeps its level"
-                            + " until you run `concord upgrade finalize`. The level never decreases.")
-            .withTradeOffs(
-                    "Newer features are off. At level 1, a slow load can cache a value that is already stale.",
-                    "You cannot roll members back to a release that lacks the level.")
+                            + " `auto`, a new store starts at the newest level. An existing store rises to level 4 by itself,"
+                            + " and further only when you run `concord upgrade finalize`. The level never decreases.")
             .onlyFor(STORES);
 
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(

@@ -248,16 +248,4 @@ public final class Amendment {
         return new CacheDefinition(
                 name(name, number, now.id()), next.expiry(), next.maxEntries(), next.maxBytes(), attributes);
     }
-
-    /**
-     * Returns the default expiry to send with a put.
-     *
-     * @param exists whether the put replaces an entry
-     */
-    public static Expiry life(CacheDefinition inForce, boolean exists) {
-        if (!changesRule(inForce)) {
-            return Expiry.BY_RULE;
-        }
-        return exists ? inForce.expiry().onUpdate() : inForce.expiry().onCreation();
-    }
 }

@@ -40,6 +40,9 @@ public final class FeatureLevel {
     /** Adds {@link Condition.NotRemoved}, a {@link Mutation.Put} with two TTLs, and a changed expiry in {@link ShardCommand.Define}. */
     public static final int EXACT_EXPIRY = 4;
 
+    /** The lowest level at which this release serves. Lower ones occur only while an older log is replayed, or a store is starting. */
+    public static final int MINIMUM = 4;
+
     /** The highest level that this release supports. */
     public static final int LATEST = PREFIX_LOCKS;
 

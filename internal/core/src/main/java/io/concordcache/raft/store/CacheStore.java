@@ -5,7 +5,6 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -261,13 +260,11 @@ public interface CacheStore extends AutoCloseable {
     long lastStamp();
 
     /**
-     * Returns the timestamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that starts now;
-     * 0 if the feature level has no guarded loads. Sends no request. It is safe to use at any time, and after a
-     * linearizable read of a key it is not behind any acknowledged write of that key.
+     * Returns the timestamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that starts now,
+     * which is always positive. Sends no request. It is safe to use at any time, and after a linearizable read of a key it is not
+     * behind any acknowledged write of that key.
      */
-    default long loadStamp() {
-        return 0;
-    }
+    long loadStamp();
 
     /**
      * Like {@link #loadStamp()}, for a cache that may be partitioned. The result is valid only for this cache and this store.
@@ -275,8 +272,7 @@ public interface CacheStore extends AutoCloseable {
      * @param lockToken the token of the key lock that the caller has acquired; 0 for none
      */
     default long loadStamp(long cacheId, long lockToken) {
-        long stamp = loadStamp();
-        return stamp == 0 ? 0 : Math.max(stamp, lockToken);
+        return Math.max(loadStamp(), lockToken);
     }
 
     /** Returns whether this store routes the cache to shards, whose versions are not comparable with its load timestamps. */
@@ -401,17 +397,5 @@ public interface CacheStore extends AutoCloseable {
     interface Subscription extends AutoCloseable {
         @Override
         void close();
-    }
-
-    /** Returns the lowest feature level of the shards that may hold a cache's keys. Blocks and fails like a linearizable read. */
-    default int featureLevel(long cacheId) {
-        try {
-            return shardState().level();
-        } catch (RequestRejectedException e) {
-            if (e.reason() == RequestRejectedException.Reason.NOT_UNDERSTOOD) {
-                return FeatureLevel.INITIAL;
-            }
-            throw e;
-        }
     }
 }

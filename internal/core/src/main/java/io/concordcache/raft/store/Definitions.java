@@ -6,7 +6,6 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import java.lang.management.ManagementFactory;
@@ -138,11 +137,9 @@ public final class Definitions {
 
     /**
      * Resolves {@link Expiry#BY_RULE} in a put to an amended cache, because replicas evaluate it by the original
-     * definition. Below {@link FeatureLevel#EXACT_EXPIRY}, reads the key to tell a creation from an update. Other writes are returned unchanged.
-     *
-     * @throws StoreException if the store does not respond
+     * definition. Other writes are returned unchanged.
      */
-    public static Command.Write resolveExpiry(CacheStore store, CacheInfo cache, Command.Write write) {
+    public static Command.Write resolveExpiry(CacheInfo cache, Command.Write write) {
         if (!Amendment.changesRule(cache.definition())
                 || !(write.then() instanceof Mutation.Put put)
                 || !put.expiry().equals(Expiry.BY_RULE)) {
@@ -150,10 +147,6 @@ public final class Definitions {
         }
         ExpiryRule rule = cache.definition().expiry();
         Mutation.Put then = new Mutation.Put(put.value(), rule.onUpdate(), rule.onCreation());
-        if (then.hasTwoTtls() && store.featureLevel(cache.id()) < FeatureLevel.EXACT_EXPIRY) {
-            boolean exists = store.get(cache.id(), write.key(), ReadLevel.LINEARIZABLE) != null;
-            then = new Mutation.Put(put.value(), Amendment.life(cache.definition(), exists));
-        }
         return new Command.Write(write.cacheId(), write.key(), write.when(), then, write.returning(), write.lock());
     }
 

@@ -55,8 +55,7 @@ public enum MissReason {
     CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes outside Hibernate."),
     /** The outage is over by then. */
     CLEARED_OUTAGE,
-    CLEARED_FEATURE_LEVEL(
-            "Writes clear all entries at the store's feature level. Once all nodes are upgraded, run 'concord upgrade finalize'."),
+
     BYPASSED_INVALIDATE_ONLY(
             "This instance only invalidates. Switch invalidate-only off once all instances use Concord with the same mapping."),
     BYPASSED_MAPPING(

@@ -70,7 +70,7 @@ final class SettingSamples {
         add("operation-timeout", "7s");
         add("read-lease", "off");
         add("read-lease-keep-alive", "off");
-        add("feature-level", "1");
+        add("feature-level", "4");
         add("link-compression", "lz4");
         add("snapshot.entries", "500");
         add("snapshot.bytes", "1MB");

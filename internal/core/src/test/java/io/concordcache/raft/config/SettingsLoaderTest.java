@@ -200,7 +200,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "caches.default.statistics", "true",
                 "caches.default.management", "false"));
         values.put("caches.default.compression-threshold", "4KB");
-        values.putAll(Map.of("feature-level", "2", "caches.default.refresh-after", "15s"));
+        values.putAll(Map.of("feature-level", "4", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
         values.put("read-lease-keep-alive", "16s");
         values.put("caches.default.declared", "true");

@@ -40,6 +40,7 @@ public final class LocalStore implements CacheStore {
     public LocalStore(LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
         client = register();
+        apply(new Command.SetLevel(FeatureLevel.LATEST));
     }
 
     private void requireOpen() {
@@ -178,7 +179,7 @@ public final class LocalStore implements CacheStore {
 
     @Override
     public synchronized long loadStamp() {
-        return machine.state().level() < FeatureLevel.GUARDED_LOADS ? 0 : lastStamp();
+        return lastStamp();
     }
 
     @Override

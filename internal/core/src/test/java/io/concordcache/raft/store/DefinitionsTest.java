@@ -107,7 +107,7 @@ class DefinitionsTest {
         Command.Write byRule = new Command.Write(id, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
         store.execute(byRule);
         assertThat(entry().expiresAtMillis()).isEqualTo(1_000 + 30 * MINUTE);
-        store.execute(Definitions.resolveExpiry(store, now(), byRule));
+        store.execute(Definitions.resolveExpiry(now(), byRule));
         assertThat(entry().expiresAtMillis()).isEqualTo(1_000 + 20 * MINUTE);
     }
 

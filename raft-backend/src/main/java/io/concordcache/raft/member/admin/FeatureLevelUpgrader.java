@@ -36,8 +36,8 @@ public final class FeatureLevelUpgrader {
     /** Admissions in flight, including those that nobody waits for. */
     private final AtomicInteger admissions = new AtomicInteger();
 
-    /** The highest level that was submitted to the log; it may be applied even if there was no response. */
-    private volatile int proposed = FeatureLevel.INITIAL;
+    /** The level that a joining member must support. One that was submitted to the log may be applied even if there was no response. */
+    private volatile int proposed = FeatureLevel.MINIMUM;
 
     /** @param monitor null for a single node */
     public FeatureLevelUpgrader(
@@ -76,7 +76,7 @@ public final class FeatureLevelUpgrader {
 
     private void propose(int target) {
         int before = proposed;
-        proposed = target;
+        proposed = Math.max(before, target);
         Command command = new Command.SetLevel(target);
         try {
             var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
@@ -87,7 +87,7 @@ public final class FeatureLevelUpgrader {
     }
 
     private void requireSupport(int target) {
-        if (admissions.get() > 0) {
+        if (admissions.get() > 0 && target > FeatureLevel.MINIMUM) {
             throw new StoreUnavailableException("not finalized: a member is being added; try again");
         }
         FeatureLevelPolicy.Blocked blocked = monitor == null

@@ -348,13 +348,7 @@ public final class MemberAdmin
             levels.raise(target);
             return;
         }
-        try {
-            forward(new Request.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
-        } catch (RequestRejectedException e) {
-            throw e.reason() == Reason.NOT_UNDERSTOOD
-                    ? rejected("not finalized: the leader runs an older release; upgrade all members first")
-                    : e;
-        }
+        forward(new Request.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
     }
 
     @Override

@@ -96,10 +96,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return used(state) < share(EVICTION_END);
     }
 
-    /**
-     * Returns whether the keys that regions retain to guard loads should be dropped. The initial feature level does not
-     * support that.
-     */
+    /** Returns whether the keys that regions retain to guard loads should be dropped. The initial feature level has no command for that. */
     boolean hasLargeGuards(CacheState state) {
         return state.level() >= FeatureLevel.GUARDED_LOADS && state.footprint().guardBytes() > share(BOOKKEEPING);
     }

@@ -161,7 +161,7 @@ public final class Replica {
         return Math.max(levelBeforeRestart, state().level());
     }
 
-    /** As {@link io.concordcache.raft.store.CacheStore#loadStamp}. */
+    /** Returns the load timestamp for responses. A client of the previous release takes 0 to mean that the level has no guarded loads. */
     public long loadStamp() {
         return level() < FeatureLevel.GUARDED_LOADS ? Stamp.ZERO : Math.max(1, state().lastStamp());
     }

@@ -2,7 +2,6 @@ package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
-import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.SlotWriteTimes;
@@ -57,7 +56,10 @@ final class OwnershipResolver {
         boolean changed = false;
         for (Claim claim : claims) {
             SlotSet outdated = SlotSet.where(slot -> claim.slots.contains(slot) && winners[slot] != claim.shard.id());
-            changed |= !outdated.isEmpty() && giveUp(claim.shard, partitionId, outdated);
+            if (!outdated.isEmpty()) {
+                giveUp(claim.shard, partitionId, outdated);
+                changed = true;
+            }
         }
         return changed;
     }
@@ -84,17 +86,12 @@ final class OwnershipResolver {
     }
 
     /** A shard that serves is only suspended, because a write may yet make its copy the newest. */
-    private boolean giveUp(Topology.Shard shard, long partitionId, SlotSet slots) {
+    private void giveUp(Topology.Shard shard, long partitionId, SlotSet slots) {
         ShardState state = view.state(shard.id());
         if (state.isSuspended()) {
             mover.require(shard, new RecoveryStep.Discard(epoch, state.details().suspension(), partitionId, slots));
-        } else if (view.canRecover(shard.id())) {
-            mover.require(shard, new RecoveryStep.Suspend());
-        } else if (view.isIdle(shard.id(), partitionId)) {
-            mover.require(shard, new ShardCommand.Repair(epoch, partitionId, SlotSet.NONE, slots, 0));
         } else {
-            return false;
+            mover.require(shard, new RecoveryStep.Suspend());
         }
-        return true;
     }
 }

@@ -212,9 +212,7 @@ public final class RebalanceRound {
                 if (!view.isDefined(shard.id(), cache)) {
                     Partition home = cache.partition();
                     mover.require(
-                            shard,
-                            new ShardCommand.Define(
-                                    epoch, view.definitionFor(shard.id(), cache), home.maxEntries(), home.maxBytes()));
+                            shard, new ShardCommand.Define(epoch, cache.info(), home.maxEntries(), home.maxBytes()));
                     changed = true;
                 }
             }

@@ -87,10 +87,6 @@ final class RecoveryPhase {
     }
 
     private Outcome.Status restore(Topology.Shard shard, ShardState.PartitionState orphan) {
-        if (!view.canRecover(Topology.HOME)
-                && !view.state(shard.id()).registry().isEnrolled()) {
-            return Outcome.Status.NO_CACHE;
-        }
         Partition bounds = orphan.partition();
         ShardCommand.Define partition =
                 new ShardCommand.Define(epoch, orphan.info(), bounds.maxEntries(), bounds.maxBytes());

@@ -76,21 +76,12 @@ final class SlotMover {
                         epoch, partitionId, target.id(), move.slots, limits.maxBytes(), limits.freezeMillis()));
         try {
             SlotSet slots = SlotSet.of(frozen.beforeValue());
-            if (view.recordsWrites(target.id())) {
-                boolean hasTimes = view.recordsWrites(source.id());
-                Bytes times = hasTimes
-                        ? require(source, new RecoveryStep.ReadWriteTimes(partitionId, slots))
-                                .beforeValue()
-                        : null;
-                require(
-                        target,
-                        new RecoveryStep.ImportWriteTimes(
-                                epoch,
-                                partitionId,
-                                hasTimes ? 0 : frozen.afterVersion(),
-                                slots,
-                                times == null ? Bytes.EMPTY : times));
-            }
+            Bytes times = require(source, new RecoveryStep.ReadWriteTimes(partitionId, slots))
+                    .beforeValue();
+            require(
+                    target,
+                    new RecoveryStep.ImportWriteTimes(
+                            epoch, partitionId, 0, slots, times == null ? Bytes.EMPTY : times));
             copy(partitionId, source, target, slots);
         } catch (StepFailedException e) {
             require(source, new ShardCommand.EndMove(epoch, partitionId, epoch)); // safe: no release was sent

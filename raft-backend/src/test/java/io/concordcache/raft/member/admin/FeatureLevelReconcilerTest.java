@@ -1,28 +1,62 @@
 package io.concordcache.raft.member.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.RequestRejectedException;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Test;
 
 class FeatureLevelReconcilerTest {
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
-    void aNewClusterStartsAtTheHighestLevelOfItsOldestMember(int supported) {
-        AtomicInteger level = new AtomicInteger(1);
+    private final AtomicInteger level = new AtomicInteger(3);
 
-        new FeatureLevelReconciler(MemberSettings.AUTO_LEVEL, level::get, target -> {
-                    if (target > supported) {
-                        throw new RequestRejectedException(
-                                RequestRejectedException.Reason.NO_CLUSTER, "upgrade all members first");
-                    }
-                    level.set(target);
-                })
-                .start(true);
+    private FeatureLevelReconciler beside(String release, int setting) {
+        return new FeatureLevelReconciler(
+                setting, level::get, level::set, () -> Map.of("a", ConcordRelease.VERSION, "b", release));
+    }
 
-        assertThat(level).hasValue(supported);
+    @Test
+    void anOlderStoreRisesOnceAllRunningMembersAreUpgraded() {
+        FeatureLevelReconciler early = beside("0.7.0", MemberSettings.AUTO_LEVEL);
+        assertThat(early.raiseForStart(false)).contains("feature level 3", "b runs 0.7.0", "concord upgrade finalize");
+        assertThat(early.mayServe()).isFalse();
+
+        assertThat(beside(ConcordRelease.VERSION, MemberSettings.AUTO_LEVEL).raiseForStart(false))
+                .isNull();
+        assertThat(early.mayServe()).isTrue();
+    }
+
+    @Test
+    void aNewStoreRisesBesideThePreviousRelease() {
+        assertThat(beside("0.7.0", MemberSettings.AUTO_LEVEL).raiseForStart(true))
+                .isNull();
+        assertThat(level).hasValue(FeatureLevel.LATEST);
+    }
+
+    @Test
+    void theLeadersRefusalIsTheObstacle() {
+        IntConsumer refusing = target -> {
+            throw new RequestRejectedException(RequestRejectedException.Reason.NO_CLUSTER, "upgrade all members first");
+        };
+
+        assertThat(new FeatureLevelReconciler(MemberSettings.AUTO_LEVEL, level::get, refusing, Map::of)
+                        .raiseForStart(false))
+                .contains("upgrade all members first");
+    }
+
+    @Test
+    void aHigherLevelInTheSettingsIsRequestedAfterTheStart() {
+        FeatureLevelReconciler reconciler = beside(ConcordRelease.VERSION, FeatureLevel.MINIMUM + 1);
+        assertThat(reconciler.raiseForStart(false)).isNull();
+        assertThat(level).hasValue(FeatureLevel.MINIMUM);
+
+        reconciler.reconcile();
+
+        await().until(() -> level.get() == FeatureLevel.MINIMUM + 1);
     }
 }

@@ -80,6 +80,38 @@ class RebalanceRoundTest {
         assertThat(cluster.topology().isSettled()).isTrue();
     }
 
+    /** Such a state may show the middle of a move that the older round's view of the other shards does not have. */
+    @Test
+    void aRoundDoesNotUseAStateThatANewerRoundHasChanged() {
+        add();
+        round();
+        ShardPort own = network.newPort();
+        ShardPort overtaken = new ShardPort() {
+            @Override
+            public Outcome execute(Topology.Shard shard, Command command) {
+                return own.execute(shard, command);
+            }
+
+            @Override
+            public ShardState state(Topology.Shard shard) {
+                if (shard.id() != Topology.HOME) {
+                    round();
+                }
+                return own.state(shard);
+            }
+
+            @Override
+            public SlotChunk export(Topology.Shard shard, long partition, long move, Bytes after) {
+                return own.export(shard, partition, move, after);
+            }
+        };
+
+        RebalanceRound.Result result = new RebalanceRound(overtaken, MoveLimits.INITIAL, topology -> true).run();
+
+        assertThat(result.problem()).contains("shard '" + added.name + "' follows a newer coordinator");
+        assertThat(runUntilIdle()).isEmpty();
+    }
+
     @Test
     void aShardWithSlotsKeepsItsId() {
         add();

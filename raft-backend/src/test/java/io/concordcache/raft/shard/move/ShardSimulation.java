@@ -2,7 +2,6 @@ package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardState;
@@ -36,14 +35,7 @@ final class ShardSimulation {
 
     /** @param trace receives a line per event; may be null */
     ShardSimulation(long seed, BrokenRule broken, List<String> trace) {
-        // The seeds mix feature levels, as an upgrade does. Canaries use the lowest, at which no recovery hides them.
-        cluster = new SimulatedCluster(
-                new Random(seed * 0x9e3779b97f4a7c15L),
-                broken,
-                trace,
-                shard -> broken == BrokenRule.NONE && (seed >> shard & 1) == 0
-                        ? FeatureLevel.LATEST
-                        : FeatureLevel.PARTITIONED_CACHES);
+        cluster = new SimulatedCluster(new Random(seed * 0x9e3779b97f4a7c15L), broken, trace);
         clients = new SimulatedClients(cluster);
         network = new SimulatedNetwork(cluster, this::beforeCall);
         network.faultPercent = 1 + cluster.random.nextInt(5);

@@ -71,16 +71,15 @@ class ShardSimulationTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "FREEZE_REFUSES_WRITES, WRONG_ENTRY, 0",
-        "FENCE_REFUSES_OLD_EPOCHS, NO_OWNER, 10",
-        "FENCE_THAWS, NO_OWNER, 4",
-        "STATE_IS_FROM_OWN_EPOCH, NO_OWNER, 48",
-        "RELEASE_ONLY_WHILE_FROZEN, WRONG_ENTRY, 4",
-        "ACTIVATE_AFTER_ACKNOWLEDGED_RELEASE, STALE_LEASE, 12",
-        "RECOVERY_REPEATS_RELEASE, STALE_LEASE, 2",
+        "FENCE_REFUSES_OLD_EPOCHS, NO_OWNER, 280",
+        "FENCE_THAWS, NO_OWNER, 16",
+        "RELEASE_ONLY_WHILE_FROZEN, WRONG_ENTRY, 5",
+        "ACTIVATE_AFTER_ACKNOWLEDGED_RELEASE, STALE_LEASE, 32",
+        "RECOVERY_REPEATS_RELEASE, STALE_LEASE, 30",
         "TARGET_CLOCK_PASSES_RELEASE, VERSION, 2",
-        "CLEAR_THAWS, WRONG_ENTRY, 5",
-        "ACTIVATION_REFUSES_LOADS, STALE_LOAD, 7",
-        "LOCKS_MOVE, LOCK, 5"
+        "CLEAR_THAWS, WRONG_ENTRY, 9",
+        "ACTIVATION_REFUSES_LOADS, STALE_LOAD, 22",
+        "LOCKS_MOVE, LOCK, 9"
     })
     void eachRuleIsNeeded(BrokenRule rule, Violation.Kind expected, long firstSeed) {
         long seed = LongStream.range(firstSeed, firstSeed + 500)

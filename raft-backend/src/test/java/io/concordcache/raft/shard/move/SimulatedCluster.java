@@ -5,7 +5,6 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -49,18 +47,12 @@ final class SimulatedCluster {
     private final List<String> trace;
 
     SimulatedCluster(Random random, BrokenRule broken, List<String> trace) {
-        this(random, broken, trace, shard -> FeatureLevel.LATEST);
-    }
-
-    /** @param levels the feature level of each shard, by index */
-    SimulatedCluster(Random random, BrokenRule broken, List<String> trace, IntUnaryOperator levels) {
         this.random = random;
         this.broken = broken;
         this.trace = trace;
         int maxSkewMillis = random.nextInt(4) == 0 ? 5_000 : 900;
         for (int i = 0, count = 3 + random.nextInt(2); i < count; i++) {
-            shards.add(new SimulatedShard(
-                    i == 0 ? "home" : "shard" + i, START_MILLIS + random.nextInt(maxSkewMillis), levels.applyAsInt(i)));
+            shards.add(new SimulatedShard(i == 0 ? "home" : "shard" + i, START_MILLIS + random.nextInt(maxSkewMillis)));
         }
         while (keys.size() < 16) {
             keys.add(randomKey());

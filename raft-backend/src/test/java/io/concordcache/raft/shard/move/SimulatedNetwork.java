@@ -177,17 +177,7 @@ final class SimulatedNetwork {
 
         @Override
         public ShardState state(Topology.Shard address) {
-            ShardState state = RecoveryCanaries.distort(cluster, reach(address).describe());
-            return breaks(BrokenRule.STATE_IS_FROM_OWN_EPOCH)
-                    ? new ShardState(
-                            inEpoch(state.identity(), epoch),
-                            state.partitions(),
-                            state.level(),
-                            state.ordinaryCaches(),
-                            state.stamp(),
-                            state.nowMillis(),
-                            state.details())
-                    : state;
+            return RecoveryCanaries.distort(cluster, reach(address).describe());
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardGroup;
@@ -42,7 +43,6 @@ final class SimulatedShard {
     /** By partition, the released slots that a lease may still serve, because no release has been acknowledged. */
     final Map<Long, SlotSet> leased = new TreeMap<>();
 
-    private final int level;
     private long groupId;
     private long lastGroupId;
     private long clockMillis;
@@ -52,8 +52,7 @@ final class SimulatedShard {
     private StateView openView;
     private byte[] snapshotAtOpening;
 
-    SimulatedShard(String name, long clockMillis, int level) {
-        this.level = level;
+    SimulatedShard(String name, long clockMillis) {
         this.name = name;
         this.address = name + ":7000";
         this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
@@ -68,7 +67,7 @@ final class SimulatedShard {
         groupId = ++lastGroupId;
         machine = new CacheMachine(CommandCodec::decodeCommand);
         register();
-        apply(new Command.SetLevel(level));
+        apply(new Command.SetLevel(FeatureLevel.LATEST));
     }
 
     /** A copy of the data directories. */

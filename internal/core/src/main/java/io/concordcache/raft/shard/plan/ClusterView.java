@@ -1,8 +1,6 @@
 package io.concordcache.raft.shard.plan;
 
 import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.ShardRegistry;
@@ -103,22 +101,11 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
         return partition != null
                 && partition.maxEntries() == cache.partition().maxEntries()
                 && partition.maxBytes() == cache.partition().maxBytes()
-                && (!storesExpiry(shardId)
-                        || state(shardId).partitions().stream()
-                                .map(ShardState.PartitionState::info)
-                                .anyMatch(info -> info.id() == cache.info().id()
-                                        && Amendment.haveSameExpiry(
-                                                info.definition(), cache.info().definition())));
-    }
-
-    private boolean storesExpiry(long shardId) {
-        return state(shardId).level() >= FeatureLevel.EXACT_EXPIRY;
-    }
-
-    /** Returns the definition to send to a shard. It omits a changed expiry that the shard could not update later. */
-    public CacheInfo definitionFor(long shardId, ShardState.PartitionState cache) {
-        CacheInfo info = cache.info();
-        return storesExpiry(shardId) ? info : new CacheInfo(info.id(), Amendment.plain(info.definition()));
+                && state(shardId).partitions().stream()
+                        .map(ShardState.PartitionState::info)
+                        .anyMatch(info -> info.id() == cache.info().id()
+                                && Amendment.haveSameExpiry(
+                                        info.definition(), cache.info().definition()));
     }
 
     /** Returns whether a shard has the partition, and no move of it. */
@@ -190,15 +177,6 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
         return lost;
     }
 
-    /** Returns whether a shard is enrolled, or will be before this round moves slots. */
-    public boolean recordsWrites(long shardId) {
-        return state(shardId).registry().isEnrolled() || (canRecover(Topology.HOME) && canRecover(shardId));
-    }
-
-    public boolean canRecover(long shardId) {
-        return state(shardId).level() >= FeatureLevel.SHARD_RECOVERY;
-    }
-
     /** Returns whether another group has taken a shard's place, and slots are missing that no operator has given up. */
     private boolean isReplaced(long shardId) {
         return states.containsKey(shardId)
@@ -240,12 +218,11 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
 
     /** Returns the shards whose registry or copy of the topology is outdated, the home shard first. */
     public List<Topology.Shard> toEnroll() {
-        if (!canRecover(Topology.HOME) || home().isSuspended()) {
+        if (home().isSuspended()) {
             return List.of();
         }
         ShardRegistry wanted = wantedRegistry();
         return usable().reachable().stream()
-                .filter(shard -> canRecover(shard.id()))
                 .filter(shard -> !state(shard.id()).registry().equals(wanted)
                         || !state(shard.id()).identity().topology().equals(topology))
                 .toList();

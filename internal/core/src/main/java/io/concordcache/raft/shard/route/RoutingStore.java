@@ -6,7 +6,6 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
@@ -343,18 +342,6 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     @Override
     public long loadStamp(long cacheId, long lockToken) {
         return find(cacheId) == null ? home.loadStamp(cacheId, lockToken) : stamps.issue();
-    }
-
-    @Override
-    public int featureLevel(long cacheId) {
-        return find(cacheId) == null
-                ? home.featureLevel(cacheId)
-                : directory.connections().stream()
-                        .map(ShardConnection::state)
-                        .filter(Objects::nonNull)
-                        .mapToInt(ShardState::level)
-                        .min()
-                        .orElse(FeatureLevel.PARTITIONED_CACHES);
     }
 
     @Override

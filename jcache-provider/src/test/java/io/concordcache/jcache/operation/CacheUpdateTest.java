@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that outlast the TTL of their lock. */
-class SoftLockedUpdateTest {
+class CacheUpdateTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
 
     private long millis = 1_000;
@@ -28,15 +28,12 @@ class SoftLockedUpdateTest {
 
     @BeforeEach
     void begin() {
-        store.execute(new Command.SetLevel(FeatureLevel.ANNOTATION_LOCKS));
+
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         client = new CacheClient(store, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
-        update = new SoftLockedUpdate(
-                client,
-                ExpiryEvaluator.of(ExpiryRule.ETERNAL, new EternalExpiryPolicy()),
-                () -> millis * 1_000_000,
-                () -> {});
+        update = new CacheUpdate(
+                client, ExpiryEvaluator.of(ExpiryRule.ETERNAL, new EternalExpiryPolicy()), () -> millis * 1_000_000);
     }
 
     private void pass(int seconds) {
@@ -47,7 +44,7 @@ class SoftLockedUpdateTest {
     }
 
     private boolean storesALoad() {
-        return client.write(KEY, CacheClient.absentSince(client.loadStamp()), new Mutation.Put(KEY, Expiry.BY_RULE))
+        return client.write(KEY, new Condition.AbsentSince(client.loadStamp()), new Mutation.Put(KEY, Expiry.BY_RULE))
                 .held();
     }
 
