@@ -63,7 +63,7 @@ public record Dependency(
         return columns == null || columns.containsAll(some);
     }
 
-    /** Returns whether each write that affects the role locks a marker, or else, in release 0.4.0, the region. */
+    /** Returns whether each write that affects the role locks a marker. */
     public boolean hasMarkers() {
         return !isPerEntry() && !hasReliableOwner;
     }
