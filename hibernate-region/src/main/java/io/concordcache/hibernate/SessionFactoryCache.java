@@ -266,7 +266,7 @@ final class SessionFactoryCache implements RegionContext {
         wasSchemaGenerated = true;
         synchronized (regions) {
             if (isReady) {
-                database().forgetTables();
+                database().lateTables().forgetTables();
             }
         }
         ChangePoller poller = changePoller;

@@ -113,7 +113,7 @@ public final class RowSelector {
                         : Optional.empty());
         if (rows != null && rows.stream().anyMatch(Optional::isEmpty)) {
             missingIndexes.add(table, first.row.columns());
-            database.get().reread(table.name(), session);
+            database.get().lateTables().reread(table.name(), session);
             return null;
         }
         return rows == null ? null : rows.stream().flatMap(Optional::stream).toList();

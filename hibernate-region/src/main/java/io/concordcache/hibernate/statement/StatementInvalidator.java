@@ -155,8 +155,12 @@ public final class StatementInvalidator implements StatementListener {
         long timestamp = unlockWaits.beforeQuery(execution, query);
         BooleanSupplier mayUseSession =
                 () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query);
-        context.database().lookForUnmappedSources(query.getSqlString(), execution.getSession(), mayUseSession);
-        context.database().beforeRead(query.getAffectedTableNames(), execution.getSession(), mayUseSession);
+        context.database()
+                .lateTables()
+                .lookForUnmappedSources(query.getSqlString(), execution.getSession(), mayUseSession);
+        context.database()
+                .lateTables()
+                .beforeRead(query.getAffectedTableNames(), execution.getSession(), mayUseSession);
         if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());
         }
@@ -183,6 +187,7 @@ public final class StatementInvalidator implements StatementListener {
         if (transaction.reads().hasQueriedDatabase()) {
             SharedSessionContractImplementor session = execution.getSession();
             context.database()
+                    .lateTables()
                     .afterSelect(
                             statement.getSqlString(),
                             statement.getAffectedTableNames(),
@@ -227,7 +232,7 @@ public final class StatementInvalidator implements StatementListener {
     public void onFailure(SharedSessionContractImplementor session, RuntimeException failure) {
         TransactionSync.of(session).locks().onStatementFailure(failure);
         if (failure instanceof SQLGrammarException) {
-            context.database().onInvalidStatement();
+            context.database().lateTables().onInvalidStatement();
         }
     }
 
@@ -345,9 +350,9 @@ public final class StatementInvalidator implements StatementListener {
     private @Nullable KnownCascades cascadesFor(
             String table, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery statement) {
         DatabaseProbe database = context.database();
-        boolean isKnown =
-                database.lookForTables(table, session, () -> SelectPolicy.allowsCatalog(database, session, statement));
-        database.setLateViewListener(lateViews); // this write may miss the views that are found later
+        boolean isKnown = database.lateTables()
+                .lookForTables(table, session, () -> SelectPolicy.allowsCatalog(database, session, statement));
+        database.lateTables().setLateViewListener(lateViews); // this write may miss the views that are found later
         if (!isKnown) {
             return null;
         }

@@ -150,9 +150,10 @@ class DifferentialCanaryTest {
             case CASCADES, SCHEMA_CASCADES -> {
                 field(graph, "mappedCascades").set(graph, List.of());
                 DatabaseProbe database = context.database();
-                field(database, "schema")
+                Object known = field(database, "known").get(database);
+                field(known, "schema")
                         .set(
-                                database,
+                                known,
                                 new DatabaseSchema(List.of(), database.schema().columns(), Set.of()));
             }
             case QUERY_SPACES -> graph.querySpacesOf("charge").remove("Invoice");

@@ -1,0 +1,132 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.ViewGraph;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The schema as far as it has been read, and what follows from it. Each change is published under this object's lock; readers take none. */
+final class KnownSchema {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownSchema.class);
+
+    private final SessionFactoryImplementor factory;
+    private final CacheMapping mapping;
+    private final RowVisibility visibility;
+    private final UnseenWriteReport unseenWrites;
+    private final PossibleViews possibleViews;
+
+    /** The schema in which every table is unknown. */
+    private final DatabaseSchema empty;
+
+    private volatile Connections.Work<Catalog> catalogs = JdbcCatalog::new;
+    private volatile @Nullable DatabaseSchema schema;
+    private volatile RoleTraits roles;
+    private volatile ViewGraph views;
+
+    KnownSchema(
+            SessionFactoryImplementor factory,
+            CacheMapping mapping,
+            RowVisibility visibility,
+            UnseenWriteReport unseenWrites) {
+        this.factory = factory;
+        this.mapping = mapping;
+        this.visibility = visibility;
+        this.unseenWrites = unseenWrites;
+        empty = new DatabaseSchema(
+                List.of(),
+                Map.of(),
+                SchemaReader.candidatesOf(mapping).stream()
+                        .map(table -> SqlNames.normalize(table.getTableName().getText()))
+                        .collect(Collectors.toSet()));
+        views = new ViewGraph(mapping, Map.of());
+        roles = new RoleTraits(empty, mapping, views, factory);
+        possibleViews = new PossibleViews(mapping, factory.getJdbcServices().getDialect(), empty);
+    }
+
+    /** Returns null until the first schema is published. */
+    @Nullable
+    DatabaseSchema schema() {
+        return schema;
+    }
+
+    RoleTraits roles() {
+        return roles;
+    }
+
+    ViewGraph views() {
+        return views;
+    }
+
+    PossibleViews possibleViews() {
+        return possibleViews;
+    }
+
+    /** Reads all tables from a catalog, which later readings use too. Does not publish the result. */
+    DatabaseSchema readAll(Connection connection, Connections.Work<Catalog> chosen) throws SQLException {
+        catalogs = chosen;
+        return read(connection, empty, empty.unknownTables());
+    }
+
+    /** Adds some tables to a schema. Does not publish the result. */
+    DatabaseSchema read(Connection connection, DatabaseSchema known, Set<String> wanted) throws SQLException {
+        return new SchemaReader(connection, catalogs.execute(connection), mapping).read(known, wanted);
+    }
+
+    /** Makes all tables unknown. Returns false if no schema has been published. */
+    synchronized boolean forgetTables() {
+        DatabaseSchema known = schema;
+        if (known != null) {
+            publish(known.forgetting(empty.unknownTables()));
+        }
+        return known != null;
+    }
+
+    /** Stops counting a name as unknown, although it has not been found. */
+    synchronized void dismiss(String table) {
+        DatabaseSchema known = Objects.requireNonNull(schema);
+        Set<String> unknown = new HashSet<>(known.unknownTables());
+        if (unknown.remove(table)) {
+            publish(known.withUnknownTables(unknown));
+        }
+    }
+
+    /** Returns false, and publishes nothing, if the schemas are equal or another one has been published meanwhile. */
+    @SuppressWarnings("ReferenceEquality") // a compare-and-set
+    synchronized boolean replace(DatabaseSchema before, DatabaseSchema after) {
+        boolean replaces = schema == before && !after.equals(before);
+        if (replaces) {
+            publish(after);
+        }
+        return replaces;
+    }
+
+    synchronized void publish(DatabaseSchema found) {
+        ViewGraph graph = new ViewGraph(mapping, found.views());
+        RoleTraits traits = new RoleTraits(found, mapping, graph, factory);
+        if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
+            LOG.warn(
+                    "Commits do not cache what they write to the tables {}, and the next reader loads it, because MySQL hides whether a trigger changes it."
+                            + " To save that select, grant the TRIGGER privilege on them, or set {}hidden-triggers=ignore if none does",
+                    traits.tablesWithHiddenTriggers(),
+                    RegionSettings.PREFIX);
+        }
+        roles = traits;
+        views = graph;
+        possibleViews.update(found);
+        schema = found;
+        visibility.update(found);
+        unseenWrites.update(found, graph);
+    }
+}
