@@ -86,6 +86,8 @@ class ArchitectureTest {
             .definedBy(ROOT + ".access")
             .layer("event")
             .definedBy(ROOT + ".event")
+            .layer("sql")
+            .definedBy(ROOT + ".sql")
             .layer("mapping")
             .definedBy(ROOT + ".mapping")
             .layer("database")
@@ -104,21 +106,23 @@ class ArchitectureTest {
             .mayOnlyAccessLayers(
                     "compat", "mapping", "config", "codec", "store", "transaction", "region", "read", "access")
             .whereLayer("change")
-            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "region")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "region")
             .whereLayer("mapping")
-            .mayOnlyAccessLayers("compat")
+            .mayOnlyAccessLayers("compat", "sql")
+            .whereLayer("sql")
+            .mayNotAccessAnyLayer()
             .whereLayer("compat")
             .mayNotAccessAnyLayer()
             .whereLayer("config")
             .mayOnlyAccessLayers("compat", "mapping")
             .whereLayer("database")
-            .mayOnlyAccessLayers("compat", "mapping", "config")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "config")
             .whereLayer("codec")
             .mayOnlyAccessLayers("compat", "mapping", "config")
             .whereLayer("store")
             .mayOnlyAccessLayers("compat", "config", "database")
             .whereLayer("transaction")
-            .mayOnlyAccessLayers("compat", "config", "store")
+            .mayOnlyAccessLayers("compat", "sql", "config", "store")
             .whereLayer("region")
             .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "transaction")
             .whereLayer("access")
@@ -128,7 +132,16 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("compat", "mapping", "codec", "store", "transaction", "region")
             .whereLayer("statement")
             .mayOnlyAccessLayers(
-                    "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "access")
+                    "compat",
+                    "sql",
+                    "mapping",
+                    "database",
+                    "config",
+                    "codec",
+                    "store",
+                    "transaction",
+                    "region",
+                    "access")
             .whereLayer("event")
             .mayOnlyAccessLayers("compat", "mapping", "transaction", "access");
 

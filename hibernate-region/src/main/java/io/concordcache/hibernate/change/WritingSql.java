@@ -1,23 +1,32 @@
 package io.concordcache.hibernate.change;
 
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTokens;
+import io.concordcache.hibernate.sql.WriteSyntax;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Recognizes the queries and calls that may change rows which Hibernate does not know of. */
 final class WritingSql {
-    private static final Pattern CALL_OR_WRITE = Pattern.compile(
-            "(?<![\\w$])([\\w$]++)\"?+\\s*+\\(|\\(\\s*+(?:insert|update|delete|merge)\\s|\\breturning\\b",
-            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CHARACTER_CLASS);
-
     private WritingSql() {}
 
     /** @param routines the lower-case names of the functions and procedures that may write */
     static boolean mayWrite(String sql, Set<String> routines) {
-        return CALL_OR_WRITE
-                .matcher(sql)
-                .results()
-                .anyMatch(found -> found.group(1) == null
-                        || routines.contains(found.group(1).toLowerCase(Locale.ROOT)));
+        return SqlText.of(sql, SqlSyntax.POSTGRESQL).may(tokens -> mayWrite(tokens, routines));
+    }
+
+    private static boolean mayWrite(SqlTokens tokens, Set<String> routines) {
+        for (int i = 0; i < tokens.size(); i++) {
+            boolean callsRoutine = tokens.isName(i)
+                    && tokens.is(i + 1, '(')
+                    && routines.contains(tokens.name(i).toLowerCase(Locale.ROOT));
+            boolean runsBlock = tokens.is(i, "do") && (i == 0 || tokens.is(i - 1, ';'));
+            boolean embedsWrite = tokens.is(i - 1, '(') && tokens.isName(WriteSyntax.tableOf(tokens, i));
+            if (callsRoutine || runsBlock || embedsWrite || tokens.is(i, "returning")) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -2,9 +2,14 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.database.Catalog.TableName;
 import io.concordcache.hibernate.database.Catalog.ViewSources;
-import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Finds the tables of views in their definitions, which MySQL, MariaDB and H2 report in a canonical form. Takes two statements for each schema
@@ -26,11 +30,7 @@ final class InformationSchemaViews {
     private static final String VIEWS =
             "select TABLE_NAME, VIEW_DEFINITION from INFORMATION_SCHEMA.VIEWS where TABLE_SCHEMA = ?";
 
-    /** Only the names of the application's functions are quoted. */
-    private static final Pattern CALL = Pattern.compile("`\\(|\"\\.\"[^\"]+\"\\(");
-
-    /** A part of a qualified name, which may contain dots if it is quoted. */
-    private static final Pattern PART = Pattern.compile("`[^`]+`|\"[^\"]+\"|[^.]+");
+    private record Name(String schema, String name) {}
 
     /**
      * What the application may see of a schema.
@@ -40,49 +40,60 @@ final class InformationSchemaViews {
     private record Schema(Set<String> tables, Map<String, String> definitions) {}
 
     private final Connection connection;
-    private final Pattern literal;
-    private final BiFunction<String, String, TableName> names;
+    private final SqlSyntax syntax;
     private final Map<String, Schema> schemas = new HashMap<>();
 
-    private InformationSchemaViews(Connection connection, String literal, BiFunction<String, String, TableName> names) {
+    private InformationSchemaViews(Connection connection, SqlSyntax syntax) {
         this.connection = connection;
-        this.literal = Pattern.compile(literal);
-        this.names = names;
+        this.syntax = syntax;
     }
 
     static InformationSchemaViews ofMysql(Connection connection) {
-        return new InformationSchemaViews(
-                connection,
-                "(`[^`]*`)|'(?:[^'\\\\]++|\\\\.)*+'",
-                (database, name) -> new TableName(database, null, name));
+        return new InformationSchemaViews(connection, SqlSyntax.MYSQL);
     }
 
     static InformationSchemaViews ofH2(Connection connection) {
-        return new InformationSchemaViews(
-                connection, "(\"[^\"]*\")|'[^']*'", (schema, name) -> new TableName(null, schema, name));
+        return new InformationSchemaViews(connection, SqlSyntax.H2);
     }
 
-    /** Adds what a view reads. */
+    /** Adds what a view reads, directly or through other views. */
     void collect(String schema, String view, ViewSources found) throws SQLException {
-        String sql = literal.matcher(schema(schema).definitions.getOrDefault(view, ""))
-                .replaceAll("$1");
-        found.isComplete &= !sql.isBlank() && !CALL.matcher(sql).find();
-        for (String source : SqlNames.relations(sql)) {
-            String[] parts = PART.matcher(source)
-                    .results()
-                    .map(part -> part.group().replaceAll("[`\"]", ""))
-                    .toArray(String[]::new);
-            String home = parts.length > 1 ? parts[parts.length - 2] : schema;
-            String name = parts[parts.length - 1];
-            if (found.tables.add(names.apply(home, name))) {
-                found.isComplete &= schema(home).tables.contains(name); // or it may be a view
-                if (schema(home).definitions.containsKey(name)) {
-                    collect(home, name, found);
-                } else {
-                    found.baseTables.add(names.apply(home, name));
+        Deque<Name> views = new ArrayDeque<>(List.of(new Name(schema, view)));
+        while (!views.isEmpty()) {
+            Name next = views.pop();
+            SqlText definition = SqlText.of(schema(next.schema).definitions.getOrDefault(next.name, ""), syntax);
+            found.isComplete &= definition.must(tokens -> tokens.size() > 0 && !callsFunction(tokens));
+            for (Name source : definition.union(tokens -> sourcesOf(tokens, next.schema))) {
+                TableName table = syntax == SqlSyntax.MYSQL
+                        ? new TableName(source.schema, null, source.name)
+                        : new TableName(null, source.schema, source.name);
+                if (found.tables.add(table)) {
+                    Schema home = schema(source.schema);
+                    found.isComplete &= home.tables.contains(source.name); // or it may be a view
+                    if (home.definitions.containsKey(source.name)) {
+                        views.add(source);
+                    } else {
+                        found.baseTables.add(table);
+                    }
                 }
             }
         }
+    }
+
+    private static List<Name> sourcesOf(SqlTokens definition, String defaultSchema) {
+        return SqlSources.relations(definition).stream()
+                .map(name -> new Name(
+                        name.size() > 1 ? name.name(name.size() - 3) : defaultSchema, name.name(name.size() - 1)))
+                .toList();
+    }
+
+    /** Only the names of the application's functions are quoted. H2 also qualifies them, unlike an alias with a list of columns. */
+    private boolean callsFunction(SqlTokens definition) {
+        return IntStream.range(0, definition.size())
+                .anyMatch(i -> definition.isQuotedName(i)
+                        && definition.is(i + 1, '(')
+                        && definition.touchesNext(i)
+                        && (syntax == SqlSyntax.MYSQL || definition.is(i - 1, '.')));
     }
 
     private Schema schema(String name) throws SQLException {

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.SqlSyntax;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -156,7 +157,7 @@ final class MysqlCatalog implements Catalog {
         query(TRIGGERS, database, tables, (table, row) -> {
             for (MutationType event : List.of(MutationType.INSERT, MutationType.UPDATE)) {
                 if (row.getString(2).contains(event.name())) {
-                    table.addTrigger(event, TriggerBody.of(row.getString(3)));
+                    table.addTrigger(event, TriggerBody.of(row.getString(3), SqlSyntax.MYSQL));
                 }
             }
         });
@@ -230,7 +231,7 @@ final class MysqlCatalog implements Catalog {
         Set<String> databases = new HashSet<>(namespaces);
         databasesOfTables.values().forEach(databases::addAll);
         Stream.ofNullable(current).forEach(databases::add);
-        TriggerSources found = TriggerSources.ofMysql();
+        TriggerSources found = new TriggerSources(SqlSyntax.MYSQL);
         for (String database : databases) {
             Connections.forEachRow(
                     connection,

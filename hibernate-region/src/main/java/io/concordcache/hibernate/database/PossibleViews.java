@@ -3,11 +3,16 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Readers;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
 import io.concordcache.hibernate.mapping.ViewCandidates;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.H2Dialect;
@@ -33,6 +38,7 @@ public final class PossibleViews {
     private final CacheMapping mapping;
     private final ViewCandidates candidates;
     private final boolean followsViews;
+    private final SqlSyntax syntax;
 
     /** The names that a select has read although the catalog does not show them. */
     private final Set<String> invisible = ConcurrentHashMap.newKeySet();
@@ -43,6 +49,7 @@ public final class PossibleViews {
     PossibleViews(CacheMapping mapping, Dialect dialect, DatabaseSchema schema) {
         this.mapping = mapping;
         candidates = mapping.viewCandidates();
+        syntax = SqlSyntax.of(dialect);
         followsViews =
                 dialect instanceof PostgreSQLDialect || dialect instanceof MySQLDialect || dialect instanceof H2Dialect;
         unknown = unknownIn(schema);
@@ -66,26 +73,37 @@ public final class PossibleViews {
         if (names.isEmpty() || names.stream().noneMatch(sql.toLowerCase(Locale.ROOT)::contains)) {
             return List.of();
         }
-        return SqlNames.relations(sql).stream()
-                .map(SqlNames::normalize)
-                .filter(names::contains)
-                .toList();
+        SqlText text = SqlText.of(sql, syntax);
+        return text.isReadable()
+                ? text.union(PossibleViews::relationsOf).stream()
+                        .filter(names::contains)
+                        .toList()
+                : names;
     }
 
-    /** Returns the unknown names that a query selects from, except those known to be invisible. */
+    private static Set<String> relationsOf(SqlTokens query) {
+        return SqlSources.relations(query).stream()
+                .map(name -> SqlNames.normalize(name.joined()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the unknown names that a query certainly selects from, except those known to be invisible. */
     List<String> missingIn(String sql, @Nullable Set<String> spaces) {
         Set<String> all = unknown.all;
         if (all.isEmpty()) {
             return List.of();
         }
         Stream<String> mapped = followsViews && spaces != null ? spaces.stream() : Stream.empty();
-        return Stream.concat(mapped.map(SqlNames::normalize).filter(all::contains), unmappedIn(sql).stream())
+        List<String> names = Stream.concat(
+                        mapped.map(SqlNames::normalize).filter(all::contains), unmappedIn(sql).stream())
                 .distinct()
                 .filter(name -> !invisible.contains(name))
-                .filter(name -> SqlNames.relations(sql).stream()
-                        .map(SqlNames::normalize)
-                        .anyMatch(name::equals))
                 .toList();
+        if (names.isEmpty()) {
+            return names;
+        }
+        Set<String> selected = SqlText.of(sql, syntax).agreed(PossibleViews::relationsOf, Set.of());
+        return names.stream().filter(selected::contains).toList();
     }
 
     void markInvisible(String name) {

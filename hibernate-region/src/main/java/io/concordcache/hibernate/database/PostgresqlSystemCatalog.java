@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.SqlSyntax;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -236,7 +237,9 @@ final class PostgresqlSystemCatalog implements Catalog {
     }
 
     private static void addTrigger(TableDescription table, ResultSet row) throws SQLException {
-        TriggerBody body = row.getBoolean(5) ? TriggerBody.of(row.getString(4)) : TriggerBody.ofOther(row.getString(4));
+        TriggerBody body = row.getBoolean(5)
+                ? TriggerBody.of(row.getString(4), SqlSyntax.POSTGRESQL)
+                : TriggerBody.ofOther(row.getString(4));
         if (row.getBoolean(2)) {
             table.addTrigger(MutationType.INSERT, body);
         }

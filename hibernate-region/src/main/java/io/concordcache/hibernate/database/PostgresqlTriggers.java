@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.sql.SqlSyntax;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,7 +29,7 @@ final class PostgresqlTriggers {
     private PostgresqlTriggers() {}
 
     static Set<Trigger> read(Connection connection, Set<String> schemas) throws SQLException {
-        TriggerSources found = TriggerSources.ofPostgresql();
+        TriggerSources found = new TriggerSources(SqlSyntax.POSTGRESQL);
         Connections.forEachRow(
                 connection,
                 TRIGGERS,

@@ -5,6 +5,9 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -63,9 +66,10 @@ public final class RowVisibility {
         }
 
         boolean shares(Set<String> sources) {
-            return sources.stream()
-                    .noneMatch(each ->
-                            differing.contains(each) || schema.unknownTables().contains(SqlNames.normalize(each)));
+            return !sources.contains(SqlSources.ANY)
+                    && sources.stream()
+                            .noneMatch(each -> differing.contains(each)
+                                    || schema.unknownTables().contains(SqlNames.normalize(each)));
         }
     }
 
@@ -113,7 +117,7 @@ public final class RowVisibility {
             known.queries.clear();
         }
         return known.queries.computeIfAbsent(query.getSqlString(), sql -> {
-            Set<String> sources = new HashSet<>(SqlNames.sources(sql));
+            Set<String> sources = new HashSet<>(SqlSources.of(SqlText.of(sql, SqlSyntax.POSTGRESQL)));
             Stream.ofNullable(query.getAffectedTableNames())
                     .flatMap(Set::stream)
                     .map(SqlNames::qualified)

@@ -1,51 +1,76 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Finds the expression that a statement assigns to each {@linkplain SqlNames normalized} column. Parentheses in expressions are emptied. */
+/** Finds the expression that a statement assigns to each {@linkplain SqlNames normalized} column. */
 public final class Assignments {
-    private static final Pattern UPDATE =
-            Pattern.compile("(?i) ?update \\S+(?: (?:as )?\\w+)? set (.*?)(?: where .*)?");
-    private static final Pattern INSERT =
-            Pattern.compile("(?i) ?insert into [^(]+\\(([^)]*)\\) ?(?:values ?\\(|select )(.*)");
-    private static final Pattern AS_BOUND = Pattern.compile("(?i)\\?\\d*|null");
+    private static final List<String> WHERE = List.of("where");
 
     private Assignments() {}
 
-    /**
-     * For another form than {@code update t set a = ..., b = ...}, returns nothing or keys that name no column.
-     *
-     * @param sql with single spaces, and without the text of literals
-     */
-    public static Map<String, String> ofUpdate(String sql) {
-        Map<String, String> found = new HashMap<>();
-        Matcher update = UPDATE.matcher(SqlNames.topLevel(sql));
-        if (update.matches()) {
-            for (String assignment : update.group(1).split(",", -1)) {
-                String[] sides = assignment.split("=", 2);
-                found.put(SqlNames.normalize(sides[0].strip()), sides[sides.length - 1].strip());
-            }
+    /** For another form than {@code update t set a = ..., b = ...}, returns nothing or a key that names no column. */
+    public static Map<String, SqlTokens> ofUpdate(SqlTokens statement) {
+        int afterTable = statement.endOfName(1);
+        int set = afterTable + (statement.is(afterTable, "as") ? 1 : 0);
+        set += statement.isName(set) && !statement.is(set, "set") ? 1 : 0;
+        if (!statement.is(0, "update") || afterTable == 1 || !statement.is(set, "set")) {
+            return Map.of();
+        }
+        Map<String, SqlTokens> found = new HashMap<>();
+        for (SqlTokens each :
+                statement.slice(set + 1, statement.find(set, WHERE)).split(',')) {
+            int equals = each.endOfName(0);
+            found.put(each.is(equals, '=') ? columnOf(each.slice(0, equals)) : "", each.slice(equals + 1, each.size()));
         }
         return found;
     }
 
-    /** Returns the columns to which a custom statement gives another value than a parameter or null. */
-    static Set<String> computedBy(String customSql) {
-        String sql = customSql.replaceAll("'[^']*'", "''").replaceAll("\\s+", " ");
-        Map<String, String> found = ofUpdate(sql);
-        Matcher insert = INSERT.matcher(sql);
-        if (insert.matches()) {
-            String[] columns = insert.group(1).split(",", -1);
-            String[] values = SqlNames.topLevel(insert.group(2)).split(",", -1);
-            for (int i = 0; i < columns.length; i++) {
-                found.put(SqlNames.normalize(columns[i].strip()), i < values.length ? values[i].strip() : "");
-            }
+    private static Map<String, SqlTokens> ofInsert(SqlTokens statement) {
+        int open = statement.endOfName(2);
+        int keyword = statement.skip(open);
+        boolean hasValues = statement.is(keyword, "values") && statement.is(keyword + 1, '(');
+        if (!statement.is(0, "insert")
+                || !statement.is(1, "into")
+                || !statement.is(open, '(')
+                || !(hasValues || statement.is(keyword, "select"))) {
+            return Map.of();
         }
-        found.values().removeIf(AS_BOUND.asMatchPredicate());
-        return found.keySet();
+        int start = keyword + (hasValues ? 2 : 1);
+        List<SqlTokens> columns = statement.slice(open + 1, keyword - 1).split(',');
+        List<SqlTokens> values =
+                statement.slice(start, statement.find(start, List.of())).split(',');
+        Map<String, SqlTokens> found = new HashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            found.put(columnOf(columns.get(i)), i < values.size() ? values.get(i) : statement.slice(0, 0));
+        }
+        return found;
+    }
+
+    /** Returns the columns to which custom SQL gives another value than a parameter or null. */
+    static Set<String> computedBy(SqlTokens script) {
+        Set<String> computed = new HashSet<>();
+        for (SqlTokens statement : script.statements()) {
+            (statement.is(0, "update") ? ofUpdate(statement) : ofInsert(statement)).forEach((column, value) -> {
+                if (!isAsBound(value)) {
+                    computed.add(column);
+                }
+            });
+        }
+        return computed;
+    }
+
+    private static boolean isAsBound(SqlTokens value) {
+        return value.size() == 1
+                ? value.is(0, '?') || value.is(0, "null")
+                : value.size() == 2 && value.is(0, '?') && value.is(1, SqlTokens.Kind.NUMBER);
+    }
+
+    private static String columnOf(SqlTokens name) {
+        return SqlNames.normalize(name.joined());
     }
 }

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -174,6 +176,10 @@ final class Bindings {
         return root.getProperties().stream()
                 .filter(Property::isNaturalIdentifier)
                 .map(Property::getValue);
+    }
+
+    static SqlText read(Metadata metadata, String fragment) {
+        return SqlText.ofMapping(fragment, SqlSyntax.of(metadata.getDatabase().getDialect()));
     }
 
     /** Returns the formulas and read expressions. */

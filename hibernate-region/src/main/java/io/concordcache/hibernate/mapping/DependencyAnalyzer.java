@@ -2,6 +2,7 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.mapping.Dependency.Use;
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,8 +14,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.Collection;
@@ -30,11 +31,12 @@ import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words; only a {@link Correlation} is parsed. */
+/**
+ * Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words; only a {@link Correlation} is parsed.
+ * An unreadable fragment depends on all tables.
+ */
 final class DependencyAnalyzer {
-    private static final Pattern ALL_COLUMNS = Pattern.compile("(?i)(?:select|,|\\.)\\s*\\*");
-
-    private static final Pattern SOURCE = Pattern.compile("(?i)\\b(?:from|join)\\s+([^\\s(),]+)");
+    private static final List<String> BEFORE_COLUMNS = List.of("select", "distinct", "all");
     private static final Set<Class<?>> EXACT_TYPES = Set.of(Long.class, Integer.class, Short.class, UUID.class);
 
     private final Metadata metadata;
@@ -68,9 +70,7 @@ final class DependencyAnalyzer {
                 subselects.put(Bindings.name(entity.getTable()), Bindings.subselects(entity));
             }
             Set<String> ofView = sources.computeIfAbsent(Bindings.name(entity.getTable()), first -> new HashSet<>());
-            SqlNames.words(Bindings.subselects(entity)).stream()
-                    .filter(tables::contains)
-                    .forEach(ofView::add);
+            ofView.addAll(tablesIn(Bindings.subselects(entity)));
             entity.getSynchronizedTables().forEach(table -> ofView.add(SqlNames.normalize(table)));
         });
         Set<Dependency> known = new HashSet<>(dependencies);
@@ -284,10 +284,11 @@ final class DependencyAnalyzer {
         if (sql.isEmpty()) {
             return;
         }
-        Correlation.in(sql).stream()
+        Set<String> columns = columnsOf(sql);
+        Correlation.in(Bindings.read(metadata, sql)).stream()
                 .filter(this::comparesExactly)
                 .flatMap(each -> Stream.ofNullable(keysOf.apply(each))
-                        .map(keys -> new Dependency(role, Use.SUBQUERY, each.table(), columnsOf(sql), keys)))
+                        .map(keys -> new Dependency(role, Use.SUBQUERY, each.table(), columns, keys)))
                 .min(Comparator.comparing(
                         each -> Objects.requireNonNull(each.keys()).referrers() != null))
                 .ifPresentOrElse(dependencies::add, () -> addSubqueries(role, sql, Set.of()));
@@ -313,22 +314,37 @@ final class DependencyAnalyzer {
     /** Returns whether SQL selects from something that is not mapped, such as a view of a mapped table. */
     private boolean hasUnknownSource(String sql) {
         return SqlNames.words(sql).contains("select")
-                && SOURCE.matcher(sql)
-                        .results()
-                        .anyMatch(source -> !tables.contains(SqlNames.normalize(source.group(1))));
+                && SqlSources.of(Bindings.read(metadata, sql)).stream()
+                        .anyMatch(source -> !tables.contains(SqlNames.normalize(source)));
     }
 
-    private static @Nullable Set<String> columnsOf(String query) {
-        return ALL_COLUMNS.matcher(query).find() ? null : SqlNames.words(query);
+    /** Returns null if the query may read any column. */
+    private @Nullable Set<String> columnsOf(String query) {
+        return Bindings.read(metadata, query).may(DependencyAnalyzer::selectsAllColumns) ? null : SqlNames.words(query);
+    }
+
+    private static boolean selectsAllColumns(SqlTokens query) {
+        return IntStream.range(0, query.size())
+                .filter(i -> query.is(i, '*'))
+                .anyMatch(i -> query.isAny(i - 1, BEFORE_COLUMNS)
+                        || query.is(i - 1, '.')
+                        || query.is(i - 1, ',')
+                        || query.is(i + 1, ',')
+                        || query.is(i + 1, "from"));
+    }
+
+    /** Returns the mapped tables that SQL may name. */
+    private List<String> tablesIn(String sql) {
+        return Bindings.read(metadata, sql).isReadable()
+                ? SqlNames.words(sql).stream().filter(tables::contains).toList()
+                : List.copyOf(tables);
     }
 
     private void addSubqueries(Role role, String sql, Set<String> declared) {
-        Set<String> words = SqlNames.words(sql);
-        if (words.contains("select")) {
+        if (SqlNames.words(sql).contains("select")
+                || !Bindings.read(metadata, sql).isReadable()) {
             Set<String> columns = columnsOf(sql);
-            words.stream()
-                    .filter(tables::contains)
-                    .forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
+            tablesIn(sql).forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
             addUnmappedSources(role, sql);
         }
         declared.forEach(
@@ -336,7 +352,9 @@ final class DependencyAnalyzer {
     }
 
     private void addUnmappedSources(Role role, String sql) {
-        SqlNames.relations(sql).stream()
+        Bindings.read(metadata, sql).readings().stream()
+                .flatMap(tokens -> SqlSources.relations(tokens).stream())
+                .map(SqlTokens::joined)
                 .filter(source -> !tables.contains(SqlNames.normalize(source)))
                 .forEach(source -> unmappedSources
                         .computeIfAbsent(role, first -> new HashSet<>())

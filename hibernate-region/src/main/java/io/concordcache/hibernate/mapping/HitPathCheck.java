@@ -1,12 +1,13 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.io.Serializable;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.BasicValue;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the attributes that Hibernate cannot put into a cache, or restores wrongly from one. */
 public final class HitPathCheck {
-    private static final Pattern WINDOW = Pattern.compile("(?i)\\)\\s*over\\s*\\(");
-
     private HitPathCheck() {}
 
     /** Returns why an attribute's entity must be read from the database, and the remedy; or null. */
@@ -50,9 +49,15 @@ public final class HitPathCheck {
             return "a hit would look for the target of this one-to-one by the wrong key. Remove this side, or join by the id, with @MapsId if both share it";
         }
         String sql = Bindings.expressions(Stream.of(value));
-        return WINDOW.matcher(sql).find() && !SqlNames.words(sql).contains("select")
+        return Bindings.read(metadata, sql).readings().stream().anyMatch(HitPathCheck::hasWindow)
+                        && !SqlNames.words(sql).contains("select")
                 ? "its window function depends on the other rows of each query. Use a subquery"
                 : null;
+    }
+
+    private static boolean hasWindow(SqlTokens tokens) {
+        return IntStream.range(0, tokens.size())
+                .anyMatch(i -> tokens.is(i, "over") && tokens.is(i - 1, ')') && tokens.is(i + 1, '('));
     }
 
     /** Cached state has nothing for a one-to-one without a column. Hibernate takes the owner's id as the target's id or foreign key. */

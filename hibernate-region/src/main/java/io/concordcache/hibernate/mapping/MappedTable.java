@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.sql.SqlText;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,11 +73,15 @@ public final class MappedTable {
         for (PersistentClass entity : metadata.getEntityBindings()) {
             EntityPersister persister = factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName());
             MappedTable own = of.apply(entity.getTable());
-            own.addCustomSql(entity.getCustomSQLInsert(), entity.getCustomSQLUpdate(), entity.getCustomSQLDelete());
+            own.addCustomSql(
+                    metadata, entity.getCustomSQLInsert(), entity.getCustomSQLUpdate(), entity.getCustomSQLDelete());
             entity.getJoins()
                     .forEach(join -> of.apply(join.getTable())
                             .addCustomSql(
-                                    join.getCustomSQLInsert(), join.getCustomSQLUpdate(), join.getCustomSQLDelete()));
+                                    metadata,
+                                    join.getCustomSQLInsert(),
+                                    join.getCustomSQLUpdate(),
+                                    join.getCustomSQLDelete()));
             if (entity.getDiscriminator() != null
                     && !entity.getDiscriminator().hasFormula()
                     && entity.isDiscriminatorInsertable()) {
@@ -101,10 +106,11 @@ public final class MappedTable {
         return all;
     }
 
-    private void addCustomSql(@Nullable String... statements) {
+    private void addCustomSql(Metadata metadata, @Nullable String... statements) {
         for (String sql : statements) {
             if (sql != null) {
-                unbound.addAll(Assignments.computedBy(sql));
+                SqlText text = Bindings.read(metadata, sql);
+                unbound.addAll(text.isReadable() ? text.union(Assignments::computedBy) : columns);
             }
         }
     }
@@ -155,6 +161,7 @@ public final class MappedTable {
         Bindings.values(collection).forEach(value -> addTypes(metadata, value));
         written.addAll(Bindings.columns(Bindings.values(collection)));
         addCustomSql(
+                metadata,
                 collection.getCustomSQLInsert(),
                 collection.getCustomSQLUpdate(),
                 collection.getCustomSQLDelete(),

@@ -69,7 +69,7 @@ record RoleSources(Metadata metadata, SqlStringGenerationContext names) {
         return table.getSubselect() == null ? Stream.of(table.getQualifiedName(names)) : ofSql(table.getSubselect());
     }
 
-    private static Stream<String> ofSql(String sql) {
-        return SqlNames.sources(sql).stream();
+    private Stream<String> ofSql(String sql) {
+        return SqlSources.of(Bindings.read(metadata, sql)).stream();
     }
 }

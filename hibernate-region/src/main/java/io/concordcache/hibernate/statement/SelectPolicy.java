@@ -4,13 +4,13 @@ import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.MvccDatabase;
+import io.concordcache.hibernate.sql.SqlTokens;
 import io.concordcache.hibernate.transaction.SessionConnection;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.jdbc.StreamingState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether Concord may run a select on the application's connection (ADR 48). */
 final class SelectPolicy {
-    private static final Pattern LOCKING = Pattern.compile("(?i)\\b(?:update|share|insert|replace|delete|call)\\b");
-    private static final Pattern PLAIN_COLUMNS =
-            Pattern.compile("(?is)\\s*(?:/\\*.*?\\*/\\s*)?select\\b[^(]*?\\bfrom\\b(?!.*\\b(?:select|having)\\b)");
+    private static final List<String> LOCKING = List.of("update", "share", "insert", "replace", "delete", "call");
+    private static final List<String> MAY_ADD_ROW = List.of("select", "having");
 
     private SelectPolicy() {}
 
@@ -34,7 +33,7 @@ final class SelectPolicy {
     static boolean isPlainRead(JdbcOperationQuery statement, ExecutionContext execution, @Nullable Object result) {
         Object row = result instanceof List<?> rows && !rows.isEmpty() ? rows.get(0) : result;
         return (GeneratedSelect.isLoader(statement, execution) || hasEntity(row, execution.getSession()))
-                && requestsNoLock(statement);
+                && requestsNoLock(statement, execution.getSession());
     }
 
     /** As {@link #isPlainRead}, but also accepts a row of plain columns. An aggregate or a subquery gives a row even under an impossible condition. */
@@ -45,8 +44,19 @@ final class SelectPolicy {
                         && !tables.isEmpty()
                         && result instanceof List<?> rows
                         && !rows.isEmpty()
-                        && PLAIN_COLUMNS.matcher(statement.getSqlString()).lookingAt()
-                        && requestsNoLock(statement));
+                        && BulkStatement.textOf(statement, execution.getSession())
+                                .must(SelectPolicy::hasPlainColumns)
+                        && requestsNoLock(statement, execution.getSession()));
+    }
+
+    static boolean hasPlainColumns(SqlTokens query) {
+        int from = 0;
+        while (from < query.size() && !query.is(from, "from") && !query.is(from, '(')) {
+            from++;
+        }
+        return query.is(0, "select")
+                && query.is(from, "from")
+                && !query.slice(from, query.size()).containsAny(MAY_ADD_ROW);
     }
 
     private static boolean hasEntity(@Nullable Object row, SharedSessionContractImplementor session) {
@@ -57,11 +67,11 @@ final class SelectPolicy {
                 || (row != null && session.getFactory().getMappingMetamodel().isEntityClass(row.getClass()));
     }
 
-    private static boolean requestsNoLock(JdbcOperationQuery select) {
+    private static boolean requestsNoLock(JdbcOperationQuery select, SharedSessionContractImplementor session) {
         String sql = select.getSqlString();
         return GeneratedSelect.isGenerated(select)
                 ? !sql.contains(" for ") && !sql.contains(" lock in ")
-                : !LOCKING.matcher(sql).find();
+                : !BulkStatement.textOf(select, session).may(tokens -> tokens.containsAny(LOCKING));
     }
 
     /** Returns whether a select now takes no lock, fixes no snapshot earlier than without a cache, and disturbs no open result. */
@@ -93,16 +103,16 @@ final class SelectPolicy {
     static boolean allowsCatalog(
             DatabaseProbe database, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery next) {
         if (database.mvcc() == MvccDatabase.MYSQL) {
-            return (next != null && GeneratedSelect.isGenerated(next) && requestsNoLock(next))
-                    || (isDml(next) && isInvisible(database, session));
+            return (next != null && GeneratedSelect.isGenerated(next) && requestsNoLock(next, session))
+                    || (isDml(next, session) && isInvisible(database, session));
         }
         if (database.mvcc() == null) { // on SQLite, a write that follows a read cannot wait for its lock
-            return next != null && !BulkStatements.isWrite(next);
+            return next != null && !BulkStatement.isWrite(next, session);
         }
-        return database.mvcc() != MvccDatabase.POSTGRESQL || isDml(next);
+        return database.mvcc() != MvccDatabase.POSTGRESQL || isDml(next, session);
     }
 
-    private static boolean isDml(@Nullable JdbcOperationQuery statement) {
-        return statement == null || SessionConnection.isDml(statement.getSqlString());
+    private static boolean isDml(@Nullable JdbcOperationQuery statement, SharedSessionContractImplementor session) {
+        return statement == null || SessionConnection.isDml(statement.getSqlString(), session);
     }
 }

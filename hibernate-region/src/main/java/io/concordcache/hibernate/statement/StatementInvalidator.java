@@ -85,7 +85,7 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public Runnable beforeStatement(
             ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters) {
-        return BulkStatements.isWrite(statement)
+        return BulkStatement.isWrite(statement, execution.getSession())
                 ? beforeBulkStatement(execution.getSession(), statement, () -> {})
                 : beforeQuery(execution, statement, parameters);
     }
@@ -105,14 +105,15 @@ public final class StatementInvalidator implements StatementListener {
         TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
         Runnable release = TransactionSync.of(session).locks().lockForStatement(() -> {
             cleanup.run();
-            Set<String> spaces = BulkStatements.writtenSpaces(statement);
+            BulkStatement bulk = new BulkStatement(statement, session);
+            Set<String> spaces = bulk.writtenSpaces();
             SessionLocks locks = TransactionSync.of(session).locks();
             List<RoleHandle> announced = locks.rows().takeAnnounced();
-            if (!BulkStatements.isPlainUpdate(statement)) {
+            if (!bulk.isPlainUpdate()) {
                 announced.forEach(role -> locks.lockAll(
                         role, ClearCause.BULK_STATEMENT)); // links without a foreign key may lose or find their targets
             }
-            if (spaces.isEmpty()) {
+            if (spaces.isEmpty() || bulk.hidesTarget()) {
                 clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
             }
             for (String space : spaces) {
@@ -126,9 +127,8 @@ public final class StatementInvalidator implements StatementListener {
                             context.database().possibleViews().readersOfMissing(table.name()),
                             ClearCause.BULK_STATEMENT);
                     ViewGraph views = context.database().views();
-                    boolean writesView =
-                            !views.tablesBehind(space).isEmpty() && BulkStatements.mayTarget(statement, table);
-                    for (TableChange change : BulkStatements.changesOf(statement, table, known.schema)) {
+                    boolean writesView = !views.tablesBehind(space).isEmpty() && bulk.mayTarget(table);
+                    for (TableChange change : bulk.changesOf(table, known.schema)) {
                         clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT);
                         if (writesView) {
                             clear(

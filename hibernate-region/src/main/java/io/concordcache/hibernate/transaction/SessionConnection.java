@@ -3,11 +3,13 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.connection.ConnectionUser;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.raft.jdbc.DriverConnections;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.regex.Pattern;
+import java.util.List;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
@@ -15,9 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
 public final class SessionConnection {
-    private static final Pattern DML = Pattern.compile("(?i)[(\\s]*(?:select|insert|update|delete|merge|with)\\b");
-    private static final Pattern SET = Pattern.compile("(?i)set\\b");
-    private static final Pattern SAVEPOINT = Pattern.compile("(?i)(?:savepoint|save|rollback)\\b");
+    private static final List<String> SAVEPOINT = List.of("savepoint", "save", "rollback");
 
     private final SharedSessionContractImplementor session;
     private final ReadView view;
@@ -63,33 +63,32 @@ public final class SessionConnection {
 
     /** Locks what was postponed if the statement may commit, as DDL, a procedure or a script does. */
     public void beforeSql(String sql) {
-        if (sql.indexOf(';') >= 0 || !isDml(sql)) {
+        if (sql.indexOf(';') >= 0 || !isDml(sql, session)) {
             view.onPossibleCommit();
             barrier.close();
         }
     }
 
-    public static boolean isDml(String sql) {
-        return SqlEffect.isGeneratedDml(sql)
-                || ExecutableComments.readings(sql).stream()
-                        .allMatch(each -> DML.matcher(withoutComment(each)).lookingAt());
-    }
-
-    private static String withoutComment(String sql) {
-        return (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
+    public static boolean isDml(String sql, SharedSessionContractImplementor session) {
+        return SqlEffect.beginsWithDml(sql, session.getJdbcServices().getDialect());
     }
 
     /** Precedes an HQL, criteria or native statement that is no query. */
     public void beforeBulkStatement(String sql) {
         beforeSql(sql);
-        for (String reading : ExecutableComments.readings(sql)) {
-            String statement = withoutComment(reading);
-            view.isolation().onNativeStatement(statement);
-            mayHaveNewSettings |= SET.matcher(statement).lookingAt();
-            if (SAVEPOINT.matcher(statement).lookingAt()) {
-                expose();
-            }
+        if (SqlEffect.isPlainDml(sql)) {
+            return;
         }
+        SqlText text = SqlText.of(sql, SqlSyntax.of(session.getJdbcServices().getDialect()));
+        IsolationStatement.levelOf(text).ifPresent(view.isolation()::onSetBySql);
+        mayHaveNewSettings |= mayBeginWith(text, List.of("set"));
+        if (mayBeginWith(text, SAVEPOINT)) {
+            expose();
+        }
+    }
+
+    private static boolean mayBeginWith(SqlText text, List<String> keywords) {
+        return text.may(script -> script.statements().stream().anyMatch(each -> each.isAny(0, keywords)));
     }
 
     /** Follows the locks of a procedure call, which Hibernate has prepared before the transaction had written anything. */

@@ -6,10 +6,7 @@ import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.raft.jdbc.StreamingState;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -17,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the isolation level of a session's transaction. It asks the connection only if the application may have changed it. Confined to the session's thread. */
 final class SessionIsolation {
-    private static final Pattern SET_LEVEL = Pattern.compile(
-            "(?is)\\bset\\b.{0,60}isolation\\b.{0,20}?(uncommitted|committed|repeatable|snapshot|serializable)");
-
     /** For each transaction. Its level is set at its start, whereas JDBC calls and hits may alternate throughout. */
     private static final int MAX_ASKED = 2;
 
@@ -63,18 +57,11 @@ final class SessionIsolation {
         }
     }
 
-    void onNativeStatement(String sql) {
-        Matcher matcher = SET_LEVEL.matcher(sql);
-        if (matcher.lookingAt()) {
-            rule = null;
-            mustAsk = true;
-            setBySql = switch (matcher.group(1).toLowerCase(Locale.ROOT)) {
-                case "uncommitted" -> Connection.TRANSACTION_READ_UNCOMMITTED;
-                case "committed" -> Connection.TRANSACTION_READ_COMMITTED;
-                case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
-                default -> Connection.TRANSACTION_REPEATABLE_READ;
-            };
-        }
+    /** @param level a constant of {@link Connection} */
+    void onSetBySql(int level) {
+        rule = null;
+        mustAsk = true;
+        setBySql = level;
     }
 
     IsolationRule rule() {

@@ -1,9 +1,10 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
@@ -13,21 +14,14 @@ enum SqlEffect {
     NONE,
     /** A procedure call, or an unknown statement. */
     MAY_COMMIT,
-    /** An explicit commit, or DDL. */
+    /** An explicit commit, or DDL. Unreadable text counts as that too. */
     COMMITS;
 
-    private static final Pattern NOISE = Pattern.compile("(?s)/\\*.*?\\*/|--[^\\n]*|'[^']*'");
-    private static final Pattern DML = keywords(
-            "select|insert|update|delete|merge|replace|with|values|show|explain|savepoint|release|rollback|call next value");
-    private static final Pattern COMMIT = keywords("commit");
-    private static final Pattern POSTGRESQL_END = keywords("end|prepare\\s+transaction");
-    private static final Pattern DDL =
-            keywords("truncate|create|alter|drop|rename|comment|grant|revoke|analyze|optimize");
-    private static final Pattern TEMPORARY_DDL = keywords("(?:create|drop)\\s+temporary");
-
-    private static Pattern keywords(String alternatives) {
-        return Pattern.compile("(?i)[(\\s]*+(?:" + alternatives + ")\\b");
-    }
+    private static final List<String> DML = List.of("select", "insert", "update", "delete", "merge", "with");
+    private static final List<String> HARMLESS =
+            List.of("replace", "values", "show", "explain", "savepoint", "release", "rollback");
+    private static final List<String> DDL = List.of(
+            "truncate", "create", "alter", "drop", "rename", "comment", "grant", "revoke", "analyze", "optimize");
 
     /** In a transaction on PostgreSQL, neither DDL nor a procedure can commit. */
     static boolean commitsOnlyExplicitly(Dialect dialect) {
@@ -36,37 +30,53 @@ enum SqlEffect {
 
     /** @param sql one statement, or a script */
     static SqlEffect of(String sql, Dialect dialect) {
-        if (sql.indexOf(';') < 0 && isGeneratedDml(sql)) {
+        if (isPlainDml(sql)) {
             return NONE;
         }
-        List<String> readings = dialect instanceof MySQLDialect ? ExecutableComments.readings(sql) : List.of(sql);
-        return readings.stream()
-                .flatMap(each -> Stream.of(NOISE.matcher(each).replaceAll(" ").split(";", -1)))
+        SqlText text = SqlText.of(sql, SqlSyntax.of(dialect));
+        if (!text.isReadable()) {
+            return COMMITS;
+        }
+        return text.readings().stream()
+                .flatMap(script -> script.statements().stream())
                 .map(each -> ofStatement(each, dialect))
                 .max(Comparator.naturalOrder())
                 .orElse(NONE);
     }
 
-    static boolean isGeneratedDml(String sql) {
-        return sql.startsWith("select ")
-                || sql.startsWith("insert ")
-                || sql.startsWith("update ")
-                || sql.startsWith("delete ");
+    /** Returns whether the first statement certainly reads or writes rows. */
+    static boolean beginsWithDml(String sql, Dialect dialect) {
+        return isPlainDml(sql)
+                || SqlText.of(sql, SqlSyntax.of(dialect)).must(tokens -> tokens.isAny(tokens.head(), DML));
     }
 
-    private static SqlEffect ofStatement(String code, Dialect dialect) {
-        if (code.isBlank()
-                || DML.matcher(code).lookingAt()
-                || (dialect instanceof MySQLDialect
-                        && TEMPORARY_DDL.matcher(code).lookingAt())) {
+    /** Recognizes most of Hibernate's own statements without reading them. Text without a semicolon is one statement in any reading. */
+    static boolean isPlainDml(String sql) {
+        return (sql.startsWith("select ")
+                        || sql.startsWith("insert ")
+                        || sql.startsWith("update ")
+                        || sql.startsWith("delete "))
+                && sql.indexOf(';') < 0;
+    }
+
+    private static SqlEffect ofStatement(SqlTokens statement, Dialect dialect) {
+        int head = statement.head();
+        boolean isTemporaryDdl =
+                (statement.is(head, "create") || statement.is(head, "drop")) && statement.is(head + 1, "temporary");
+        if (statement.isAny(head, DML)
+                || statement.isAny(head, HARMLESS)
+                || (statement.is(head, "call") && statement.is(head + 1, "next") && statement.is(head + 2, "value"))
+                || (isTemporaryDdl && dialect instanceof MySQLDialect)) {
             return NONE;
         }
-        if (COMMIT.matcher(code).lookingAt()) {
+        if (statement.is(head, "commit")) {
             return COMMITS;
         }
         if (commitsOnlyExplicitly(dialect)) {
-            return POSTGRESQL_END.matcher(code).lookingAt() ? MAY_COMMIT : NONE;
+            boolean ends = statement.is(head, "end")
+                    || (statement.is(head, "prepare") && statement.is(head + 1, "transaction"));
+            return ends ? MAY_COMMIT : NONE;
         }
-        return DDL.matcher(code).lookingAt() ? COMMITS : MAY_COMMIT;
+        return statement.isAny(head, DDL) ? COMMITS : MAY_COMMIT;
     }
 }

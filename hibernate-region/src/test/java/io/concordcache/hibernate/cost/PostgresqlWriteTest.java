@@ -48,6 +48,31 @@ class PostgresqlWriteTest extends FamilyFixture {
     }
 
     @Entity(name = "Parent")
+    static class MaskingParent extends Row {
+        @Formula("(select max(c.flags#1) from Child c)")
+        int masked;
+
+        @Override
+        public String toString() {
+            return String.valueOf(masked);
+        }
+    }
+
+    @Entity(name = "Child")
+    static class FlaggedChild extends Row {
+        int flags;
+    }
+
+    @Test
+    void aFormulaReadsTheColumnBeforeAHashOperator() {
+        open(MaskingParent.class, FlaggedChild.class);
+        sql("insert into Parent(id) values (1); insert into Child(id, flags) values (1, 2)");
+        assertReads(MaskingParent.class, "3");
+        bulk("update Child set flags = 4");
+        assertReads(MaskingParent.class, "5");
+    }
+
+    @Entity(name = "Parent")
     static class LinkedParent extends Row {
         @ManyToMany(mappedBy = "parents")
         @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

@@ -2,11 +2,19 @@ package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTokens;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is read from the text of queries, triggers and grants. */
 class SqlTextTest {
@@ -15,9 +23,13 @@ class SqlTextTest {
             select x.note, y from a x, "S"."B" z where y in (1, c) order by d, e | a s.b
             select 'from x' from /* y */ only a left join (b join c on f(d, e)) on g, h | a b c h
             select (select 1 from {h-schema}a), b from (select c, d from e) f, db.s.g | a e s.g
+            select E'\\'', $$'$$ from a /* /* */ it's */ join b on x = array[c, d] and y = ''  | a b
+            select x from {oj a left outer join b on c}, d                                    | a b d
+            select x from a where y = 'unterminated                                           | a *
             """)
     void theSourcesOfAQuery(String sql, String sources) {
-        assertThat(SqlNames.sources(sql)).containsExactlyInAnyOrder(sources.split(" "));
+        assertThat(SqlSources.of(SqlText.ofMapping(sql, SqlSyntax.POSTGRESQL)))
+                .containsExactlyInAnyOrder(sources.split(" "));
     }
 
     @ParameterizedTest
@@ -25,9 +37,12 @@ class SqlTextTest {
             select extract(year from d), trim(both from (select e from a)) from "S"."B" where x is distinct from y | a "S"."B"
             with c(x) as (select 1 from dual), d as (select 2 from A) select * from c, d, unnest(z) with ordinality u, b | A b
             select straight_join x from (`d`.`a` straight_join `d`.`b`), (values (1), (y)) v limit 1, 2 | `d`.`a` `d`.`b`
+            select t.from from "S".U&"\\00c4B" t limit ?, ? for update | "S"."ÄB"
             """)
     void theTablesAndViewsOfAQuery(String sql, String relations) {
-        assertThat(SqlNames.relations(sql)).containsExactlyInAnyOrder(relations.split(" "));
+        assertThat(SqlSources.relations(SqlText.of(sql, SqlSyntax.H2).readings().get(0)))
+                .map(SqlTokens::joined)
+                .containsExactlyInAnyOrder(relations.split(" "));
     }
 
     @ParameterizedTest
@@ -37,9 +52,11 @@ class SqlTextTest {
             insert ignore into `a` set x = 1 on duplicate key update y = 2; delete z from b z      | UPDATE:a DELETE:b
             select 1 from c for update nowait; raise 'update d'; truncate table a -- delete from e | UPDATE:a
             execute 'delete from a where id = $1' using old.id; perform app.helper(1)              | DELETE:a UPDATE:m
+            raise $$it's$$; delete from a; raise E'it\\'s'; do $x$ begin truncate b; end $x$       | DELETE:a UPDATE:b
+            plpy.execute("insert into a(" + columns) # it's Python                                | INSERT:a
             """)
     void theTablesThatATriggerWrites(String source, String writes) {
-        TriggerSources sources = TriggerSources.ofPostgresql();
+        TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
         sources.addTrigger("t", "own", source);
         sources.addRoutine("helper", "perform helper(2); refresh materialized view concurrently m");
 
@@ -56,9 +73,81 @@ class SqlTextTest {
             begin new := f(new); return new; end                          | *
             begin return old; end                                         | *
             set new.a = 1, new.`b` = 2                                    | a b
+            begin new.a := 'a new return'; return new; end                | a
+            begin new.a := 'unterminated; return new; end                 | *
             """)
     void theColumnsThatATriggerCanChange(String source, String columns) {
-        assertThat(TriggerBody.of(source).reachable()).containsExactlyInAnyOrder(columns.split(" "));
+        assertThat(TriggerBody.of(source, SqlSyntax.POSTGRESQL).reachable())
+                .containsExactlyInAnyOrder(columns.split(" "));
+    }
+
+    @Test
+    void aMysqlTriggerChangesTheColumnsBetweenQuotesThatLostTheirEscapes() {
+        assertThat(TriggerBody.of("set new.a = 'it's', new.b = 'it's'", SqlSyntax.MYSQL)
+                        .reachable())
+                .containsExactlyInAnyOrder("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            begin insert into app.log(a) values (now(), 'update') on conflict do nothing; end | true
+            begin insert into log(a) values (f(1)); end                                      | false
+            begin insert into log values (1);update"a" set n = 1; end                        | false
+            begin perform 1 as "it's"; update a set n = 1; perform 1 as "it's"; end          | false
+            begin /* /* */ it's */ update a set n = 1; /* /* */ it's */ end                  | false
+            begin do 'begin update a set n = 1; end'; end                                    | false
+            begin raise 'unterminated; end                                                   | false
+            """)
+    void theTriggersThatLeaveTheirRowAlone(String source, boolean isHarmless) {
+        assertThat(TriggerBody.ofOther(source).reachable().isEmpty()).isEqualTo(isHarmless);
+    }
+
+    @Test
+    void aLongChainOfCallsIsFollowed() {
+        int calls = 50_000;
+        TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
+        sources.addTrigger("t", "own", "perform f0()");
+        for (int i = 0; i < calls; i++) {
+            sources.addRoutine("f" + i, "perform f" + (i + 1) + "()");
+        }
+        sources.addRoutine("f" + calls, "delete from a");
+
+        assertThat(sources.examine(Set.of()))
+                .flatMap(Trigger::writes)
+                .map(TableChange::table)
+                .containsExactly("a");
+    }
+
+    /** Quadratic work on any of these would take minutes. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update a set b = 1, ",
+                "update ",
+                "delete ",
+                "insert into a ",
+                "from a, ",
+                "a.",
+                "new.a ",
+                ", a ("
+            })
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void repetitionAndNestingTakeLinearTime(String part) {
+        int count = 50_000;
+        for (String text : List.of(part.repeat(count), (part + "(").repeat(count) + ")".repeat(count))) {
+            String source = "execute x; delete from last; " + text;
+            TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
+            sources.addTrigger("t", "own", source);
+
+            assertThat(sources.examine(Set.of()))
+                    .flatMap(Trigger::writes)
+                    .map(TableChange::table)
+                    .contains("last");
+            assertThat(SqlSources.relations(
+                            SqlText.of(source, SqlSyntax.H2).readings().get(0)))
+                    .isNotEmpty();
+            assertThat(TriggerBody.of(source, SqlSyntax.MYSQL).assigned()).isEmpty();
+        }
     }
 
     @ParameterizedTest
@@ -84,9 +173,10 @@ class SqlTextTest {
             update (select id from c) z join a on a.id = z.id set a.n = 1                       | UPDATE:a
             begin # don't delete from b<br> update `a#` set n = 1 where 'a' = '#'; end          | UPDATE:a#
             replace a values (1); insert low_priority ignore b set n = replace (n, 1, 2)        | UPDATE:a INSERT:b
+            while n < 1 do update a set x = "it's"; end while; delete from b where x = "'"      | UPDATE:a DELETE:b
             """)
     void theTablesThatAMysqlTriggerWrites(String source, String writes) {
-        TriggerSources sources = TriggerSources.ofMysql();
+        TriggerSources sources = new TriggerSources(SqlSyntax.MYSQL);
         sources.addTrigger("t", "own", source.replace("<br>", "\n"));
 
         assertThat(sources.examine(Set.of("app")))

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,25 +60,45 @@ class MariaDbImplicitCommitTest extends ImplicitCommitTest {
                 session -> assertThat(session.find(Account.class, 1L)).isNull());
     }
 
-    @Test
-    void anExecutableCommentSetsTheIsolationLevel() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete # the first\n from Account where id = 1 returning id",
+                "replace into Account(id, balance) values (1, 7) returning id"
+            })
+    void aQueryWritesInMariaDbsOwnSyntax(String sql) {
+        openWarm(Map.of());
+        node.inTransaction(session -> session.createNativeQuery(sql, Long.class).list());
+
+        other.inTransaction(session -> assertThat(session.find(Account.class, 1L))
+                .matches(account -> account == null || account.balance == 7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/*!40101 set transaction isolation level serializable */",
+                "-- strictly\nset transaction isolation level serializable"
+            })
+    void aStatementWithACommentSetsTheIsolationLevel(String sql) {
         openWarm(Map.of());
 
         assertThat(selects(session -> {
-                    nativeStatement(session, "/*!40101 set transaction isolation level serializable */");
+                    nativeStatement(session, sql);
                     balance(session, 1);
                 }))
                 .isEqualTo(2);
     }
 
-    @Test
-    void anExecutableCommentRollsBackToASavepoint() {
+    @ParameterizedTest
+    @ValueSource(strings = {"/*! %s */", "-- a comment\n%s"})
+    void aStatementWithACommentRollsBackToASavepoint(String form) {
         openWarm(Map.of());
         node.inTransaction(session -> {
-            nativeStatement(session, "/*! savepoint a */");
+            nativeStatement(session, form.formatted("savepoint a"));
             session.find(Account.class, 1L).balance = 7;
             session.flush();
-            nativeStatement(session, "/*! rollback to savepoint a */");
+            nativeStatement(session, form.formatted("rollback to savepoint a"));
         });
 
         assertBalance(100);
