@@ -39,7 +39,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-jcache-provider</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>jakarta.persistence</groupId>

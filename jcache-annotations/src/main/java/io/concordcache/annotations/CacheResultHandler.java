@@ -1,9 +1,9 @@
 package io.concordcache.annotations;
 
-import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
+import io.concordcache.transactions.Providers;
 import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -110,7 +110,7 @@ final class CacheResultHandler<A extends Annotation> {
         Object cached = own == null ? cached(cache, key) : own.value();
         if (cached != null) {
             resolved.meter.hit();
-            if (own == null && CacheAccess.of(cache).needsRefreshes()) {
+            if (own == null && Providers.access(cache).needsRefreshes()) {
                 cached = new Computation(call, cache, exceptions, key, invocation).refresh(cached);
             }
             return method.isAsynchronous() ? CompletableFuture.completedFuture(cached) : cached;
@@ -172,7 +172,11 @@ final class CacheResultHandler<A extends Annotation> {
 
         private GuardedLoad.Request request(Cache<?, ?> of) {
             return new GuardedLoad.Request(
-                    resolved.target(call, of), CacheAccess.of(of), key, transactions.join(of), transactions.replicaLag);
+                    resolved.target(call, of),
+                    Providers.access(of),
+                    key,
+                    transactions.join(of),
+                    transactions.replicaLag);
         }
 
         @Override

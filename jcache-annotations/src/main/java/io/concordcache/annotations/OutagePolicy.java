@@ -1,8 +1,8 @@
 package io.concordcache.annotations;
 
-import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
+import io.concordcache.transactions.Providers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
@@ -29,7 +29,9 @@ final class OutagePolicy {
     /** Reads a value within the read timeout, if there is one. */
     @SuppressWarnings("unchecked") // it is that cache's value
     <K, V> @Nullable V lookUp(Cache<K, V> cache, K key) {
-        return readTimeout == null ? cache.get(key) : (V) CacheAccess.of(cache).get(key, readTimeout);
+        return readTimeout == null
+                ? cache.get(key)
+                : (V) Providers.access(cache).get(key, readTimeout);
     }
 
     CacheTarget.OnUnstorable onUnstorable() {
@@ -58,7 +60,7 @@ final class OutagePolicy {
      * succeed during an outage.
      */
     void onLookupSucceeded(Cache<?, ?> cache) {
-        if (warned.get() && CacheAccess.of(cache).isAvailable()) {
+        if (warned.get() && Providers.access(cache).isAvailable()) {
             warned.set(false);
         }
     }

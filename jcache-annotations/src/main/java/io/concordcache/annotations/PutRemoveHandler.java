@@ -1,10 +1,11 @@
 package io.concordcache.annotations;
 
+import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.AnnotatedCall;
-import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
+import io.concordcache.transactions.Providers;
 import java.lang.annotation.Annotation;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -220,7 +221,7 @@ final class PutRemoveHandler<A extends Annotation> {
             try {
                 return opened == null || key == null
                         ? null
-                        : CacheAccess.of(opened).beginReload(key);
+                        : Providers.access(opened).beginReload(key);
             } catch (CacheException e) {
                 if (into.isUncacheable(key, e)) {
                     return null;

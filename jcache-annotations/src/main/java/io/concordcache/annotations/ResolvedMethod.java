@@ -1,9 +1,9 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.key.LenientRecords;
-import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
+import io.concordcache.transactions.Providers;
 import java.io.NotSerializableException;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
@@ -163,7 +163,7 @@ final class ResolvedMethod<A extends Annotation> {
         Cache<GeneratedCacheKey, V> cache = requireResult(resolved, resolver, "resolveCache");
         if (cache != declaredTo && resolver == this.resolver) {
             if (method.kind() == Kind.RESULT || method.kind() == Kind.PUT) {
-                CacheAccess.of(cache).declareValueType(method.genericValueType());
+                Providers.access(cache).declareValueType(method.genericValueType());
             }
             declaredTo = cache;
         }

@@ -1,8 +1,9 @@
 package io.concordcache.annotations;
 
-import io.concordcache.transactions.CacheAccess;
+import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
+import io.concordcache.transactions.Providers;
 import io.concordcache.transactions.SharedResult;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -108,7 +109,7 @@ final class SingleFlight {
 
     private @Nullable Object lead(FlightKey id, Flight<Loader> mine, ComputeOnce once) throws Exception {
         try {
-            CacheAccess access = CacheAccess.of(id.cache);
+            CacheAccess access = Providers.access(id.cache);
             // A computation that finished since this call's miss may have cached its result.
             Object found = mine.load().lookUp();
             if (found == null) {
@@ -145,7 +146,7 @@ final class SingleFlight {
 
     /** @param waits the number of flights this call has waited for without a usable result */
     private CompletionStage<?> runStage(FlightKey id, ComputeOnce once, Loader loader, int waits) throws Exception {
-        CacheAccess access = CacheAccess.of(id.cache);
+        CacheAccess access = Providers.access(id.cache);
         Flight<Loader> mine = flights.newFlight(id, loader);
         Flight<Loader> other = mine.register();
         if (other != null) {

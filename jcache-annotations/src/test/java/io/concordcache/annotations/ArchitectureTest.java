@@ -38,6 +38,7 @@ class ArchitectureTest {
                     "org.slf4j",
                     "io.concordcache.raft.marshal.inspect",
                     "io.concordcache.raft.text",
+                    "io.concordcache.spi",
                     "io.concordcache.transactions",
                     "io.concordcache.annotations..");
 

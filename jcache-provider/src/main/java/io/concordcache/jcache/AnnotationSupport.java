@@ -41,7 +41,7 @@ public final class AnnotationSupport {
         this.components = this.cache.components();
     }
 
-    public EntryCodec<Object, Object> codec() {
+    EntryCodec<Object, Object> codec() {
         return components.codec;
     }
 
@@ -55,12 +55,12 @@ public final class AnnotationSupport {
         return cache.getCacheManager().unwrap(ConcordCacheManager.class);
     }
 
-    public boolean holdsMethodResults() {
+    boolean holdsMethodResults() {
         return manager().declaredTypes(cache.getName()).contains(METHOD_RESULTS);
     }
 
     /** Returns whether an annotated method may store objects of this class. */
-    public boolean isResultClass(Class<?> type) {
+    boolean isResultClass(Class<?> type) {
         return manager().declaredTypes(cache.getName()).stream()
                 .map(declared -> declared instanceof ParameterizedType generic ? generic.getRawType() : declared)
                 .anyMatch(raw -> !(raw instanceof Class<?> plain)
@@ -68,7 +68,7 @@ public final class AnnotationSupport {
     }
 
     /** Returns the keys whose values match. Does not count as an access. */
-    public List<Bytes> keysWithValue(List<Bytes> keys, Predicate<Object> matches) {
+    List<Bytes> keysWithValue(List<Bytes> keys, Predicate<Object> matches) {
         List<@Nullable Entry> entries = components.client.getAll(keys);
         List<Bytes> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
@@ -82,12 +82,12 @@ public final class AnnotationSupport {
     }
 
     /** Returns whether the application has asked for the failures of the class filter, as tests do. */
-    public boolean reportsRejectedClasses() {
+    boolean reportsRejectedClasses() {
         return manager().settings().singleNodeFilter() == SingleNodeFilterMode.REJECT;
     }
 
     /** Returns whether the value can be serialized, and is not too large. Does not block. */
-    public boolean accepts(Object value) {
+    boolean accepts(Object value) {
         try {
             return components.codec.value(value).length()
                     <= manager().settings().maxValueBytes();
@@ -97,22 +97,22 @@ public final class AnnotationSupport {
     }
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */
-    public long stampAt(@Nullable LoadMark mark, Duration age) {
+    long stampAt(@Nullable LoadMark mark, Duration age) {
         return components.client.backdated(
                 mark == null ? components.client.loadStamp() : components.explicitLoads.stampAt(mark), age);
     }
 
     /** Returns the mark of an earlier {@link System#nanoTime}. */
-    public static LoadMark markAt(long nanos) {
+    static LoadMark markAt(long nanos) {
         return new LoadMark(null, nanos);
     }
 
-    public Load<Object> beginLoadAt(Object key, long stamp) {
+    Load<Object> beginLoadAt(Object key, long stamp) {
         return components.explicitLoads.beginLoadAt(key, stamp);
     }
 
     /** Like {@link #beginLoadAt}, but the load does not call the cache writer. */
-    public Load<Object> beginReadThroughAt(Object key, long stamp) {
+    Load<Object> beginReadThroughAt(Object key, long stamp) {
         components.checkOpen();
         Bytes keyBytes = components.codec.key(key);
         return new Load<>(
@@ -150,12 +150,12 @@ public final class AnnotationSupport {
     }
 
     /** Returns whether the cache has refresh-ahead, but no loader for it. */
-    public boolean needsRefreshes() {
+    boolean needsRefreshes() {
         return components.refresher != null && components.refreshByLoader == null;
     }
 
     /** See {@link Refresher#claim}. */
-    public Refresher<Object, Object>.@Nullable Claim claimRefresh(Object key) {
+    Refresher<Object, Object>.@Nullable Claim claimRefresh(Object key) {
         try {
             Entry entry = needsRefreshes() ? components.reads.peek(key) : null;
             return entry == null || components.refresher == null || !components.refresher.isDue(entry.version())
@@ -166,11 +166,11 @@ public final class AnnotationSupport {
         }
     }
 
-    public boolean hasDeferredInvalidations() {
+    boolean hasDeferredInvalidations() {
         return cache.getCacheManager().unwrap(DeferredInvalidations.class).hasPending();
     }
 
-    public LoadObserver loadObserver() {
+    LoadObserver loadObserver() {
         return components.client.loadObserver();
     }
 
@@ -178,30 +178,30 @@ public final class AnnotationSupport {
         return components.client.loads().refused();
     }
 
-    public long ttlMillis() {
+    long ttlMillis() {
         return components.expiry.ttlMillis();
     }
 
-    public boolean writesThrough() {
+    boolean writesThrough() {
         return components.writes.writesThrough();
     }
 
-    public void callWriter(Object key, Object value) {
+    void callWriter(Object key, Object value) {
         components.writes.writeThrough(key, value);
     }
 
     /** Counts a hit on a value that only its transaction has. */
-    public void recordHit() {
+    void recordHit() {
         components.statistics.read(1, 0, components.statistics.start());
     }
 
-    public CacheUpdate beginUpdate() {
+    CacheUpdate beginUpdate() {
         components.checkOpen();
         return new CacheUpdate(components.client, components.expiry, System::nanoTime);
     }
 
     /** See {@link CacheUpdate#remove}. */
-    public int remove(CacheUpdate update, @Nullable Object key) {
+    int remove(CacheUpdate update, @Nullable Object key) {
         if (key == null) {
             cache.checkOpen();
         } else {
@@ -220,7 +220,7 @@ public final class AnnotationSupport {
     }
 
     /** See {@link CacheUpdate#removeSelected}. */
-    public void removeSelected(CacheUpdate update, UnaryOperator<List<Bytes>> selection) {
+    void removeSelected(CacheUpdate update, UnaryOperator<List<Bytes>> selection) {
         cache.checkOpen();
         long started = components.statistics.start();
         int removed = cache.traced(
@@ -229,13 +229,12 @@ public final class AnnotationSupport {
     }
 
     /** See {@link ClearListeners}. No soft lock covers what they clear, so a transaction repeats this at its end. */
-    public void notifyOfClear() {
+    void notifyOfClear() {
         manager().unwrap(ClearListeners.class).cleared(cache.getName());
     }
 
     /** See {@link CacheUpdate#end}. */
-    public void end(
-            CacheUpdate update, Map<Bytes, CacheUpdate.Fill> fills, Consumer<CacheRejectedException> onRejection) {
+    void end(CacheUpdate update, Map<Bytes, CacheUpdate.Fill> fills, Consumer<CacheRejectedException> onRejection) {
         long started = components.statistics.start();
         int stored = cache.traced(
                 fills.isEmpty() ? "remove" : "put",

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.ReadMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

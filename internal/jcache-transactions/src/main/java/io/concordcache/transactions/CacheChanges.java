@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -138,7 +139,7 @@ final class CacheChanges {
         values.values().removeIf(own -> own.value() != null);
         if (!hasRemovedResults && !removals.containsKey(ALL)) {
             hasRemovedResults = true;
-            update.removeResults(target);
+            update.removeResults(target.directPuts());
         }
     }
 
@@ -262,7 +263,7 @@ final class CacheChanges {
 
     /** The clear may stand for the eviction of an equal key, which the transaction's writes can still follow. */
     private boolean mayBeEvictedByClear(Object key) {
-        return CacheFailures.HAS_CONCORD && ConcordAccessConversions.wouldClear(target, access, key);
+        return KeyConversions.wouldClear(target, access, key);
     }
 
     /** Forgets the loads of a key, or of all, that the store would refuse. */

@@ -1,45 +1,46 @@
 package io.concordcache.transactions;
 
-/** Classifies the failures of Concord's caches. All tests are false for those of other providers. */
-public final class CacheFailures {
-    static final boolean HAS_CONCORD = hasConcord();
+import static io.concordcache.transactions.Providers.CONCORD;
 
+/** Classifies the failures of Concord's caches, as {@link io.concordcache.spi.ProviderSupport} describes. All tests are false for other providers. */
+public final class CacheFailures {
     private CacheFailures() {}
 
-    private static boolean hasConcord() {
-        try {
-            Class.forName("io.concordcache.jcache.AnnotationSupport", false, CacheFailures.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException e) {
-            return false;
-        }
-    }
-
     public static boolean isOutage(Throwable failure) {
-        return HAS_CONCORD && ConcordAccess.isOutage(failure);
+        return CONCORD != null && CONCORD.isOutage(failure);
     }
 
     /** The provider logs this. */
     public static boolean isReadTimeout(Throwable failure) {
-        return HAS_CONCORD && ConcordAccess.isReadTimeout(failure);
+        return CONCORD != null && CONCORD.isReadTimeout(failure);
     }
 
     /** The provider logs this. */
     public static boolean isStoreFull(Throwable failure) {
-        return HAS_CONCORD && ConcordAccess.isStoreFull(failure);
+        return CONCORD != null && CONCORD.isStoreFull(failure);
     }
 
     static boolean isSerializationFailure(Throwable failure) {
-        return HAS_CONCORD && ConcordAccess.isSerializationFailure(failure);
+        return CONCORD != null && CONCORD.isSerializationFailure(failure);
     }
 
-    /** Returns whether the key is too large, or a hit would differ from the value. */
     static boolean isUncacheableEntry(Throwable failure) {
-        return HAS_CONCORD && ConcordAccess.isUncacheableEntry(failure);
+        return CONCORD != null && CONCORD.isUncacheableEntry(failure);
     }
 
-    /** Returns whether a value could not be serialized, or is too large. */
     static boolean isUnstorableValue(Throwable failure) {
-        return HAS_CONCORD && ConcordAccessLimits.isUnstorableValue(failure);
+        return CONCORD != null && CONCORD.isUnstorableValue(failure);
+    }
+
+    static boolean isUnserializableValue(Throwable failure) {
+        return CONCORD != null && CONCORD.isUnserializableValue(failure);
+    }
+
+    static boolean isLogged(Throwable failure) {
+        return CONCORD != null && CONCORD.isLogged(failure);
+    }
+
+    static boolean isCommitOutcomeUnknown(Throwable failure) {
+        return CONCORD != null && CONCORD.isCommitOutcomeUnknown(failure);
     }
 }

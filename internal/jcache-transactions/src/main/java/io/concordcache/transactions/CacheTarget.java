@@ -1,5 +1,7 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.ReadMark;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -46,14 +48,14 @@ public abstract class CacheTarget {
             @Override
             protected @Nullable Boolean open(Predicate<CacheAccess> operation) {
                 Cache<?, ?> cache = resolver.get();
-                return cache == null ? null : operation.test(CacheAccess.of(cache));
+                return cache == null ? null : operation.test(Providers.access(cache));
             }
 
             @Override
             protected void invalidateLater(@Nullable Object key) {
                 Cache<?, ?> cache = resolver.get();
                 if (cache != null) {
-                    CacheAccess.of(cache).invalidateLater(key);
+                    Providers.access(cache).invalidateLater(key);
                 }
             }
         };
@@ -94,7 +96,7 @@ public abstract class CacheTarget {
 
     /** Precedes a put by the application itself, which may be unable to load the value again. It is not evicted as a precaution. */
     public final void recordDirectPut(CacheAccess access, Object key, @Nullable Object value) {
-        directPuts().add(ConcordAccessOrigins.hash(access, key));
+        directPuts().add(access.hash(key));
         recordDirectValue(access, value);
     }
 
@@ -103,7 +105,7 @@ public abstract class CacheTarget {
         boolean isNewClass =
                 value != null && !isNullValue(value) && directPuts().addValueClass(value.getClass());
         hasDirectPuts = true;
-        if (isNewClass && value != null && ConcordAccessOrigins.isResultClass(access, value.getClass())) {
+        if (isNewClass && value != null && access.isResultClass(value.getClass())) {
             onAmbiguousClass(value.getClass());
         }
     }
@@ -119,7 +121,7 @@ public abstract class CacheTarget {
     /** Returns false if no method of this application stores results in the cache, so that all entries may be direct puts. Never fails. */
     final boolean mayHoldResults() {
         try {
-            return !tracksOrigins() || Objects.equals(open(ConcordAccessLimits::holdsMethodResults), true);
+            return !tracksOrigins() || Objects.equals(open(CacheAccess::holdsMethodResults), true);
         } catch (RuntimeException e) {
             return true;
         }
@@ -128,7 +130,7 @@ public abstract class CacheTarget {
     /** Precedes the storing of a value that can be loaded again. */
     final void recordResult(CacheAccess access, Object key, Object value) {
         if (tracksOrigins() && !isNullValue(value)) {
-            directPuts().addResult(ConcordAccessOrigins.hash(access, key));
+            directPuts().addResult(access.hash(key));
         }
     }
 
@@ -143,13 +145,13 @@ public abstract class CacheTarget {
         if (puts != null && key == null) {
             puts.clear();
         } else if (puts != null && key != null) {
-            puts.remove(ConcordAccessOrigins.hash(access, key));
+            puts.remove(access.hash(key));
         }
     }
 
     /** Returns whether the entry with this {@link CacheAccess#id} may have been put directly. */
     final boolean isDirectPut(CacheAccess access, Object id) {
-        return hasDirectPuts && ConcordAccessOrigins.isDirect(access, id, directPuts());
+        return hasDirectPuts && access.isDirectPut(id, directPuts());
     }
 
     /** Like {@link #put}, by the application itself. */
@@ -230,15 +232,13 @@ public abstract class CacheTarget {
      * @return null, with one warning, if the cache would accept the entry, but a hit could differ from it
      */
     public final @Nullable Object prepare(CacheAccess access, Object key, Object value) {
-        return CacheFailures.HAS_CONCORD
-                ? ConcordAccessLimits.prepare(access, key, value, this::warnOfUncacheable)
-                : value;
+        return access.prepare(key, value, this::warnOfUncacheable);
     }
 
     /** Like {@link #prepare}, and removes the old value if the refreshed one cannot replace it. */
     final @Nullable Object prepareRefresh(CacheAccess access, Object key, Object value) {
         Object prepared = prepare(access, key, value);
-        if (prepared == null || (CacheFailures.HAS_CONCORD && ConcordAccessLimits.rejects(access, prepared))) {
+        if (prepared == null || !access.accepts(prepared)) {
             invalidate(key);
         }
         return prepared;
@@ -326,12 +326,12 @@ public abstract class CacheTarget {
     private boolean toleratesValue(Throwable failure) {
         return CacheFailures.isUnstorableValue(failure)
                 && onUnstorable() == OnUnstorable.RUN_UNCACHED
-                && !Objects.equals(open(access -> ConcordAccessLimits.isRequested(access, failure)), true);
+                && !Objects.equals(open(access -> access.isRequested(failure)), true);
     }
 
     /** Returns whether a change of the key may also concern the entry for another order of its parts. Warns once. */
     private boolean isAmbiguous(CacheAccess access, Object key) {
-        String ambiguity = ConcordAccessLimits.findAmbiguity(access, key);
+        String ambiguity = access.findAmbiguity(key);
         if (ambiguity == null || !mayClear(access, false)) {
             return false;
         }
@@ -341,13 +341,12 @@ public abstract class CacheTarget {
 
     /** Returns false if a clear would reach a writer, or remove only direct puts, which the application may be unable to load again. */
     final boolean mayClear(CacheAccess access, boolean isDirectPut) {
-        return !access.writesThrough()
-                && (!(isDirectPut || hasDirectPuts()) || ConcordAccessLimits.holdsMethodResults(access));
+        return !access.writesThrough() && (!(isDirectPut || hasDirectPuts()) || access.holdsMethodResults());
     }
 
     /** Returns whether a put or eviction must clear the cache, and store nothing, to reach the equal keys that have other stored forms. Warns once, and never fails. */
     public final boolean mustClearFor(Object key, boolean isDirectPut) {
-        return CacheFailures.HAS_CONCORD && ConcordAccessConversions.mustClear(this, key, isDirectPut);
+        return KeyConversions.mustClear(this, key, isDirectPut);
     }
 
     /** Returns whether the application has declared that it passes equal keys in only one form. */
@@ -363,7 +362,7 @@ public abstract class CacheTarget {
     }
 
     public final void warnOfUncacheable(Throwable cause) {
-        if (CacheFailures.HAS_CONCORD && ConcordAccessLimits.isLogged(cause)) {
+        if (CacheFailures.isLogged(cause)) {
             hasWarned.set(true);
         } else {
             warnOfUncacheable(cause.getMessage() + jsonAdvice(cause));
@@ -372,7 +371,7 @@ public abstract class CacheTarget {
 
     /** Returns a sentence to append to the failure's message if JSON could store the value; otherwise an empty text. */
     public final String jsonAdvice(Throwable failure) {
-        return CacheFailures.HAS_CONCORD && ConcordAccessLimits.isUnserializableValue(failure)
+        return CacheFailures.isUnserializableValue(failure)
                 ? ". Or add Jackson and store such values as JSON, with concord.caches." + name + ".marshaller=json"
                 : "";
     }
@@ -410,7 +409,7 @@ public abstract class CacheTarget {
                 clear.run();
             }
         }
-        boolean mayHaveParts = CacheFailures.HAS_CONCORD && !(key instanceof String || key instanceof Number);
+        boolean mayHaveParts = Providers.CONCORD != null && !(key instanceof String || key instanceof Number);
         if (key != null && mayHaveParts && Objects.equals(open(access -> isAmbiguous(access, key)), true)) {
             clear.run();
         }

@@ -1,5 +1,7 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.ReadMark;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -191,7 +193,7 @@ public final class CacheTransaction {
 
     /** A failure is not retried, because a deferred clear would remove the direct puts too. */
     private boolean removeResults(CacheTarget target, CacheAccess access) {
-        if (hasEnded() || !ConcordAccessLimits.holdsMethodResults(access)) {
+        if (hasEnded() || !access.holdsMethodResults()) {
             return false;
         }
         countChange();

@@ -25,8 +25,7 @@ public final class DatabaseFailures {
     /** Returns whether the database may still commit what has failed with this exception. */
     static boolean isOutcomeUnknown(Throwable failure) {
         List<Throwable> all = related(failure);
-        return contains(all, HEURISTIC)
-                || (CacheFailures.HAS_CONCORD && all.stream().anyMatch(ConcordAccess::isCommitOutcomeUnknown));
+        return contains(all, HEURISTIC) || all.stream().anyMatch(CacheFailures::isCommitOutcomeUnknown);
     }
 
     /** Returns whether the database could not be reached, so that no statement was sent. */

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.DirectPuts;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * An entry does not record its origin, so those of other instances are recognized by their classes, unless a method of this instance
  * has stored a result under the key. Keys are hashed. Thread-safe.
  */
-final class DirectPutTracker {
+final class DirectPutTracker implements DirectPuts {
     private static final int MAX_HASHES = 10_000;
     private static final int OVERFLOW_MASK = (1 << 20) - 1;
 
@@ -32,12 +33,13 @@ final class DirectPutTracker {
         results.add(hash);
     }
 
-    /** Returns whether a method has stored a result under the key since its last direct put, so that the key has a source. */
-    synchronized boolean isResult(int hash) {
+    @Override
+    public synchronized boolean isResult(int hash) {
         return results.contains(hash);
     }
 
-    List<Class<?>> valueClasses() {
+    @Override
+    public List<Class<?>> valueClasses() {
         return List.copyOf(valueClasses);
     }
 
@@ -50,7 +52,8 @@ final class DirectPutTracker {
         }
     }
 
-    synchronized boolean contains(int hash) {
+    @Override
+    public synchronized boolean contains(int hash) {
         return hashes.contains(hash) || (overflow.get(hash & OVERFLOW_MASK) && !results.contains(hash));
     }
 

@@ -1,5 +1,7 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.ReadMark;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

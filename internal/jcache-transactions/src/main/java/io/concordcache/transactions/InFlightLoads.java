@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

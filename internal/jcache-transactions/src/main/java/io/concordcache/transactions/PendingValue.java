@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,8 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.DirectPuts;
+import io.concordcache.spi.ReadMark;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -105,7 +108,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
             }
 
             @Override
-            public void removeResults(CacheTarget target) {
+            public void removeResults(DirectPuts puts) {
                 // they cannot be told from direct puts
             }
 

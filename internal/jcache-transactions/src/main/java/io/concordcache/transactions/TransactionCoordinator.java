@@ -1,5 +1,7 @@
 package io.concordcache.transactions;
 
+import io.concordcache.spi.ProviderSupport;
+import io.concordcache.spi.ReadMark;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -16,6 +18,9 @@ public final class TransactionCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
 
     private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
+
+    /** Finding it reads the class path, which must happen at startup rather than on an event loop. */
+    private final @Nullable ProviderSupport concord = Providers.CONCORD;
 
     private final Duration snapshotAge;
     private final PersistenceContexts contexts;
@@ -42,7 +47,7 @@ public final class TransactionCoordinator {
     }
 
     public ReadMark mark() {
-        return new ReadMark(managers);
+        return new ReadMark(concord, managers);
     }
 
     /** Returns a transaction that no call observes. */

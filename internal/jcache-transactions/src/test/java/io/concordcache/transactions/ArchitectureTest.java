@@ -12,11 +12,16 @@ import com.tngtech.archunit.lang.ArchRule;
 @ArchTag("slow")
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule ONLY_CONCORD_ACCESS_NEEDS_THE_PROVIDER = classes()
-            .that()
-            .haveNameNotMatching(".*\\.ConcordAccess.*")
+    static final ArchRule NO_DEPENDENCY_ON_THE_PROVIDER_OR_THE_STORE = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java..", "javax.cache..", "org.jspecify..", "org.slf4j", "io.concordcache.transactions");
+                    "java..",
+                    "javax.cache..",
+                    "org.jspecify..",
+                    "org.slf4j",
+                    "io.concordcache.raft.marshal.inspect",
+                    "io.concordcache.raft.marshal.key",
+                    "io.concordcache.spi",
+                    "io.concordcache.transactions");
 }

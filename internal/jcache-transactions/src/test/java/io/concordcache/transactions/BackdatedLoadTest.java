@@ -31,7 +31,8 @@ class BackdatedLoadTest {
 
     private GuardedLoad load(SourceLag lag, CacheTransaction transaction) {
         assertThat(cache.get("k")).isNull();
-        return new GuardedLoad.Request(CacheTarget.of(cache), CacheAccess.of(cache), "k", transaction, lag).begin(null);
+        return new GuardedLoad.Request(CacheTarget.of(cache), Providers.access(cache), "k", transaction, lag)
+                .begin(null);
     }
 
     private void expire() {

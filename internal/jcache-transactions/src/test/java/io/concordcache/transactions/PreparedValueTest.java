@@ -50,7 +50,7 @@ class PreparedValueTest {
     private void open(MutableConfiguration<Object, Object> configuration) {
         cache = provider.getCacheManager(URI.create("concord:local?durability=memory"), null)
                 .createCache("c", configuration);
-        List.of(Row.class, Derived.class, CountedPart.class).forEach(CacheAccess.of(cache)::declareValueType);
+        List.of(Row.class, Derived.class, CountedPart.class).forEach(Providers.access(cache)::declareValueType);
     }
 
     @AfterEach
@@ -60,7 +60,7 @@ class PreparedValueTest {
 
     private void load(Object key, Object value, CacheTransaction transaction) {
         assertThat(new GuardedLoad.Request(
-                                CacheTarget.of(cache), CacheAccess.of(cache), key, transaction, SourceLag.NONE)
+                                CacheTarget.of(cache), Providers.access(cache), key, transaction, SourceLag.NONE)
                         .begin(null)
                         .store(value))
                 .isTrue();

@@ -6,6 +6,7 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.spi.CacheAccess;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.Duration;
@@ -27,7 +28,8 @@ class UnguardedStoreTest {
             CacheTransaction transaction =
                     new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
             for (String key : List.of("evicted", "other")) {
-                new GuardedLoad.Request(CacheTarget.of(cache), CacheAccess.of(cache), key, transaction, SourceLag.NONE)
+                new GuardedLoad.Request(
+                                CacheTarget.of(cache), Providers.access(cache), key, transaction, SourceLag.NONE)
                         .begin(null)
                         .store("old");
             }
@@ -51,7 +53,7 @@ class UnguardedStoreTest {
             CacheTransaction transaction =
                     new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
             long savepoint = transaction.sequence();
-            new GuardedLoad.Request(target, CacheAccess.of(cache), "key", transaction, SourceLag.NONE)
+            new GuardedLoad.Request(target, Providers.access(cache), "key", transaction, SourceLag.NONE)
                     .begin(null)
                     .store("uncommitted");
             isDown.set(true);
@@ -87,7 +89,7 @@ class UnguardedStoreTest {
                 if (isDown.get()) {
                     throw new CacheUnavailableException("no quorum", new StoreUnavailableException("no quorum"));
                 }
-                return operation.test(CacheAccess.of(cache));
+                return operation.test(Providers.access(cache));
             }
 
             @Override

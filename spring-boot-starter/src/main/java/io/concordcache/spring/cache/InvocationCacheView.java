@@ -1,9 +1,9 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
-import io.concordcache.transactions.ReadMark;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

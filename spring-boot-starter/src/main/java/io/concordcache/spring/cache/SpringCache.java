@@ -6,12 +6,13 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.Versioned;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
-import io.concordcache.transactions.CacheAccess;
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
 import io.concordcache.transactions.GuardedLoad;
-import io.concordcache.transactions.ReadMark;
+import io.concordcache.transactions.Providers;
 import io.concordcache.transactions.TieredPools;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -126,7 +127,7 @@ final class SpringCache extends JCacheCache {
 
     private ConcordCache<Object, Object> inspect(ConcordCache<Object, Object> opened) {
         if (!opened.equals(inspected)) {
-            needsRefreshes = CacheAccess.of(opened).needsRefreshes();
+            needsRefreshes = Providers.access(opened).needsRefreshes();
             inspected = opened;
         }
         return opened;
@@ -170,7 +171,7 @@ final class SpringCache extends JCacheCache {
     /** Like {@link #load}, for a value that other threads may compute, since the mark or from now on. */
     GuardedLoad loadAsync(Object key, @Nullable CacheTransaction transaction, @Nullable ReadMark since) {
         return cache.call(opened -> {
-            CacheAccess access = CacheAccess.of(opened);
+            CacheAccess access = Providers.access(opened);
             return new GuardedLoad.Request(
                             target, access, access.copyKey(key), transaction, transactions.asynchronousLag())
                     .begin(since);
@@ -178,7 +179,7 @@ final class SpringCache extends JCacheCache {
     }
 
     private GuardedLoad.Request request(ConcordCache<?, ?> opened, Object key, @Nullable CacheTransaction transaction) {
-        return new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction, transactions.lag());
+        return new GuardedLoad.Request(target, Providers.access(opened), key, transaction, transactions.lag());
     }
 
     /** See {@link GuardedLoad.Request#beginRefresh}. */
@@ -322,12 +323,12 @@ final class SpringCache extends JCacheCache {
             put(key, value);
             return null;
         }
-        cache.run(opened -> target.recordDirectValue(CacheAccess.of(opened), value));
+        cache.run(opened -> target.recordDirectValue(Providers.access(opened), value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
         var unused = transactions.coordinator().storeNow(transaction, target, key, () -> {
             present.set(super.putIfAbsent(key, value));
             if (present.get() == null) {
-                cache.run(opened -> target.recordDirectPut(CacheAccess.of(opened), key, value));
+                cache.run(opened -> target.recordDirectPut(Providers.access(opened), key, value));
             }
             return present.get() == null;
         });
@@ -402,7 +403,7 @@ final class SpringCache extends JCacheCache {
 
         @Override
         protected @Nullable Boolean open(Predicate<CacheAccess> operation) {
-            return cache.change(opened -> operation.test(CacheAccess.of(opened)));
+            return cache.change(opened -> operation.test(Providers.access(opened)));
         }
 
         @Override

@@ -1,12 +1,12 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spi.ReadMark;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.spring.compat.TransactionNames;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.DatabaseFailures;
-import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

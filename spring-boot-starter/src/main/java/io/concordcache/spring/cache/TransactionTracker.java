@@ -1,12 +1,12 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.spi.ReadMark;
 import io.concordcache.spring.compat.AnnotationPuts;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.PersistenceContexts;
-import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;

@@ -2,15 +2,15 @@ package io.concordcache.transactions;
 
 import io.concordcache.raft.marshal.inspect.KeyConversion;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
+import io.concordcache.spi.CacheAccess;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a change does if the {@code equals} of its key converts a field. Equal keys then have several entries, which only a clear reaches.
- * Loaded only if the provider is on the class path.
  */
-final class ConcordAccessConversions {
-    private ConcordAccessConversions() {}
+final class KeyConversions {
+    private KeyConversions() {}
 
     /** See {@link CacheTarget#mustClearFor}. */
     static boolean mustClear(CacheTarget target, Object key, boolean isDirectPut) {
@@ -27,22 +27,16 @@ final class ConcordAccessConversions {
 
     /** Like {@link #mustClear(CacheTarget, Object, boolean)}, without a warning. */
     static boolean wouldClear(CacheTarget target, CacheAccess access, Object key) {
-        return find(target, key) != null && comparesStoredForms(access) && target.mayClear(access, false);
+        return find(target, key) != null && access.comparesStoredForms() && target.mayClear(access, false);
     }
 
     private static @Nullable KeyConversion find(CacheTarget target, Object key) {
-        return target.hasNormalizedKeys() ? null : KeyMarshaller.findConversion(key);
-    }
-
-    /** An application's own key marshaller must give equal keys equal bytes. */
-    private static boolean comparesStoredForms(CacheAccess access) {
-        return access instanceof ConcordAccess concord
-                && concord.support().codec().hasOwnKeyFormat();
+        return Providers.CONCORD == null || target.hasNormalizedKeys() ? null : KeyMarshaller.findConversion(key);
     }
 
     private static boolean mustClear(
             CacheTarget target, CacheAccess access, KeyConversion conversion, boolean isDirectPut) {
-        if (!comparesStoredForms(access)) {
+        if (!access.comparesStoredForms()) {
             return false;
         }
         boolean clears = target.mayClear(access, isDirectPut);

@@ -1,74 +1,30 @@
-package io.concordcache.transactions;
+package io.concordcache.jcache;
 
-import io.concordcache.jcache.AnnotationSupport;
-import io.concordcache.jcache.CacheRejectedException;
-import io.concordcache.jcache.ConcordCache;
-import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.jcache.DeferredInvalidations;
-import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.ValueSnapshot;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.marshal.MarshalException;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreHolder;
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.DirectPuts;
+import io.concordcache.spi.ReadMark;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import javax.cache.Cache;
-import javax.cache.CacheManager;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link CacheAccess} for Concord's caches. Loaded only if the provider is on the class path. */
+/** The {@link CacheAccess} for Concord's caches. */
 record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport support) implements CacheAccess {
-    /** Returns null for a cache of another provider. */
-    static @Nullable CacheAccess of(Cache<Object, Object> cache) {
-        return cache instanceof ConcordCache<Object, Object> concord
-                ? new ConcordAccess(concord, new AnnotationSupport(concord))
-                : null;
-    }
-
-    /** Returns the present point in a manager's history; null for another provider. */
-    static @Nullable Object mark(CacheManager manager) {
-        return manager instanceof ConcordCacheManager concord ? concord.mark() : null;
-    }
-
-    static boolean isOutage(Throwable failure) {
-        return DeferredInvalidations.isTransient(failure);
-    }
-
-    static boolean isStoreFull(Throwable failure) {
-        return CacheRejectedException.isStoreFull(failure);
-    }
-
-    static boolean isSerializationFailure(Throwable failure) {
-        return failure instanceof CacheRejectedException && failure.getCause() instanceof MarshalException;
-    }
-
-    static boolean isUncacheableEntry(Throwable failure) {
-        return failure instanceof CacheRejectedException
-                && ((failure.getCause() instanceof MarshalException marshal && marshal.isUnrepresentable())
-                        || (failure.getCause() instanceof RequestRejectedException rejected
-                                && rejected.reason() == RequestRejectedException.Reason.KEY_TOO_LARGE));
-    }
-
-    /** An application on the module path may lack JDBC. */
-    static boolean isCommitOutcomeUnknown(Throwable failure) {
-        return ModuleLayer.boot().findModule("java.sql").isPresent() && CommitFailures.isOutcomeUnknown(failure);
-    }
-
-    static boolean isReadTimeout(Throwable failure) {
-        return AnnotationSupport.isReadTimeout(failure);
-    }
-
     @Override
     public @Nullable Object get(Object key, Duration readTimeout) {
         return support.get(key, readTimeout);
@@ -115,6 +71,87 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     @Override
     public boolean mayShare(Object value) {
         return EntryCodec.isImmutable(value);
+    }
+
+    @Override
+    public @Nullable Object prepare(Object key, Object value, Consumer<String> onLoss) {
+        if (!holdsMethodResults()) {
+            return value;
+        }
+        String ambiguity = findAmbiguity(key);
+        EncodedValue encoded = ambiguity == null ? support.codec().encodeChecked(value) : null;
+        String loss = encoded == null ? ambiguity : encoded.loss();
+        if (loss != null) {
+            onLoss.accept(loss);
+            return null;
+        }
+        return encoded == null ? value : encoded;
+    }
+
+    @Override
+    public boolean accepts(Object value) {
+        return support.accepts(value);
+    }
+
+    @Override
+    public boolean isRequested(Throwable failure) {
+        return failure.getCause() instanceof MarshalException marshal
+                && marshal.isRefusal()
+                && support.reportsRejectedClasses();
+    }
+
+    /** Nothing tells whether a method's result depends on the order of such a key, and so whether the eviction of another order should remove it. */
+    @Override
+    public @Nullable String findAmbiguity(Object key) {
+        return support.codec().isOrdered(key)
+                ? "an ordered set or map in an object without equals cannot be part of a key (here of " + key.getClass()
+                        + "); use a record, with a List where the order matters"
+                : null;
+    }
+
+    @Override
+    public boolean comparesStoredForms() {
+        return support.codec().hasOwnKeyFormat();
+    }
+
+    @Override
+    public boolean holdsMethodResults() {
+        return support.holdsMethodResults();
+    }
+
+    @Override
+    public boolean isResultClass(Class<?> type) {
+        return holdsMethodResults() && support.isResultClass(type);
+    }
+
+    @Override
+    public int hash(Object key) {
+        return checksum(support.codec().canonicalKey(key));
+    }
+
+    private static int checksum(Bytes key) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(key.unwrap());
+        return (int) checksum.getValue();
+    }
+
+    @Override
+    public boolean isDirectPut(Object id, DirectPuts puts) {
+        return !holdsMethodResults() || resultsAmong(List.of((Bytes) id), puts).isEmpty();
+    }
+
+    /** Drops the keys of direct puts. Reads the entries whose origin is not known. */
+    private List<Bytes> resultsAmong(List<Bytes> keys, DirectPuts puts) {
+        List<Bytes> others =
+                keys.stream().filter(key -> !puts.contains(checksum(key))).toList();
+        List<Class<?>> classes = puts.valueClasses();
+        List<Bytes> unknown =
+                others.stream().filter(key -> !puts.isResult(checksum(key))).toList();
+        if (unknown.isEmpty() || classes.isEmpty()) {
+            return others;
+        }
+        Set<Bytes> direct = Set.copyOf(support.keysWithValue(unknown, value -> classes.contains(value.getClass())));
+        return others.stream().filter(key -> !direct.contains(key)).toList();
     }
 
     @Override
@@ -222,9 +259,8 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             }
 
             @Override
-            public void removeResults(CacheTarget target) {
-                support.removeSelected(
-                        update, keys -> ConcordAccessOrigins.resultsAmong(keys, support, target.directPuts()));
+            public void removeResults(DirectPuts puts) {
+                support.removeSelected(update, keys -> resultsAmong(keys, puts));
             }
 
             @Override
@@ -273,10 +309,12 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public void invalidate(@Nullable Object key) {
-        if (key == null) {
-            new StandardAccess(cache).invalidate(null);
-        } else {
+        if (key != null) {
             var unused = cache.invalidate(key);
+        } else if (writesThrough()) {
+            cache.clear();
+        } else {
+            cache.removeAll();
         }
     }
 

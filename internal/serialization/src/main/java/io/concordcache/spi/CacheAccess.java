@@ -1,4 +1,4 @@
-package io.concordcache.transactions;
+package io.concordcache.spi;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -12,14 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The cache operations beyond JSR-107 that annotated methods need. With other providers than Concord, nothing is guarded or locked. Thread-safe. */
 public interface CacheAccess {
-    /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */
-    static CacheAccess of(Cache<?, ?> cache) {
-        @SuppressWarnings("unchecked") // the cache checks its keys and values
-        Cache<Object, Object> untyped = (Cache<Object, Object>) cache;
-        CacheAccess concord = CacheFailures.HAS_CONCORD ? ConcordAccess.of(untyped) : null;
-        return concord == null ? new StandardAccess(untyped) : concord;
-    }
-
     /**
      * A load in progress.
      *
@@ -50,7 +42,7 @@ public interface CacheAccess {
         /** Returns the object of which this is a snapshot. */
         Object original();
 
-        /** Returns the {@linkplain CacheTarget#prepare prepared} original, which may be stored while it {@link #isUnchanged}. */
+        /** Returns the {@linkplain CacheAccess#prepare prepared} original, which may be stored while it {@link #isUnchanged}. */
         default Object prepared() {
             return original();
         }
@@ -66,8 +58,8 @@ public interface CacheAccess {
         /** Removes a key, or all if it is null, until {@link #end}. Returns whether there was an entry. */
         boolean remove(@Nullable Object key);
 
-        /** Like {@link #remove} for all keys, but leaves the target's direct puts in place. */
-        void removeResults(CacheTarget target);
+        /** Like {@link #remove} for all keys, but leaves the direct puts in place. */
+        void removeResults(DirectPuts puts);
 
         /** Leaves the entry with this {@link CacheAccess#id} in place, unless it is removed again. */
         void keep(Object id);
@@ -121,7 +113,56 @@ public interface CacheAccess {
         return () -> value;
     }
 
-    /** Takes a value that may be {@linkplain CacheTarget#prepare prepared}. Throws if the cache cannot store it. */
+    /**
+     * Checks the result of an annotated method, and returns the object to store in its place.
+     *
+     * @param onLoss learns why a hit could differ from a call of the method; the result is then null
+     */
+    default @Nullable Object prepare(Object key, Object value, Consumer<String> onLoss) {
+        return value;
+    }
+
+    /** Returns false if the cache cannot store a {@linkplain #prepare prepared} value. Does not block. */
+    default boolean accepts(Object value) {
+        return true;
+    }
+
+    /** Returns whether the cache's settings ask for this failure. */
+    default boolean isRequested(Throwable failure) {
+        return false;
+    }
+
+    /** Returns why a key may have another entry for another order of its parts; null if it cannot. */
+    default @Nullable String findAmbiguity(Object key) {
+        return null;
+    }
+
+    /** Returns whether equal keys can have different stored forms. An application's own key marshaller must give them equal bytes. */
+    default boolean comparesStoredForms() {
+        return false;
+    }
+
+    /** Returns whether the cache is known to hold the results of annotated methods. */
+    default boolean holdsMethodResults() {
+        return false;
+    }
+
+    /** Returns whether an annotated method is known to store objects of this class. */
+    default boolean isResultClass(Class<?> type) {
+        return false;
+    }
+
+    /** Returns the hash by which {@link DirectPuts} knows a key. Does not block. */
+    default int hash(Object key) {
+        return 0;
+    }
+
+    /** Returns whether the entry with this {@link #id} may have been put directly. */
+    default boolean isDirectPut(Object id, DirectPuts puts) {
+        return true;
+    }
+
+    /** Takes a value that may be {@linkplain #prepare prepared}. Throws if the cache cannot store it. */
     Snapshot snapshot(Object value);
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */

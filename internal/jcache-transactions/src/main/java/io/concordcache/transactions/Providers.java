@@ -1,0 +1,26 @@
+package io.concordcache.transactions;
+
+import io.concordcache.spi.CacheAccess;
+import io.concordcache.spi.ProviderSupport;
+import java.util.ServiceLoader;
+import javax.cache.Cache;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the caches of Concord's provider from those of others. */
+public final class Providers {
+    /** Null if Concord's provider is not on the class path. */
+    static final @Nullable ProviderSupport CONCORD = ServiceLoader.load(
+                    ProviderSupport.class, Providers.class.getClassLoader())
+            .findFirst()
+            .orElse(null);
+
+    private Providers() {}
+
+    /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */
+    public static CacheAccess access(Cache<?, ?> cache) {
+        @SuppressWarnings("unchecked") // the cache checks its keys and values
+        Cache<Object, Object> untyped = (Cache<Object, Object>) cache;
+        CacheAccess concord = CONCORD == null ? null : CONCORD.access(untyped);
+        return concord == null ? new StandardAccess(untyped) : concord;
+    }
+}

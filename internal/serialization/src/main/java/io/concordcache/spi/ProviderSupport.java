@@ -1,0 +1,39 @@
+package io.concordcache.spi;
+
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import org.jspecify.annotations.Nullable;
+
+/** The service through which annotated methods recognize the caches and the failures of Concord's provider. Thread-safe; does not block. */
+public interface ProviderSupport {
+    /** Returns null for a cache of another provider. */
+    @Nullable
+    CacheAccess access(Cache<Object, Object> cache);
+
+    /** Returns the present point in a manager's history; null for another provider. */
+    @Nullable
+    Object mark(CacheManager manager);
+
+    boolean isOutage(Throwable failure);
+
+    boolean isReadTimeout(Throwable failure);
+
+    boolean isStoreFull(Throwable failure);
+
+    boolean isSerializationFailure(Throwable failure);
+
+    /** Returns whether the key is too large, or a hit would differ from the value. */
+    boolean isUncacheableEntry(Throwable failure);
+
+    /** Returns whether a value could not be serialized, or is too large. */
+    boolean isUnstorableValue(Throwable failure);
+
+    /** Returns whether a value has a part that is not {@code Serializable}. */
+    boolean isUnserializableValue(Throwable failure);
+
+    /** Returns whether the provider has logged that it rejects this value. A rejected key has further consequences. */
+    boolean isLogged(Throwable failure);
+
+    /** Returns whether the database may still commit what has failed with this exception of JDBC. */
+    boolean isCommitOutcomeUnknown(Throwable failure);
+}

@@ -1,0 +1,33 @@
+package io.concordcache.spi;
+
+import java.util.IdentityHashMap;
+import javax.cache.CacheManager;
+import org.jspecify.annotations.Nullable;
+
+/** The time whose data a transaction or call may see, in the history of each cache manager. Thread-safe; does not block. */
+public final class ReadMark {
+    private final long nanos = System.nanoTime();
+    private final IdentityHashMap<CacheManager, @Nullable Object> marks = new IdentityHashMap<>(2);
+
+    /**
+     * Marks the present. For any other manager, the mark is estimated from its clock.
+     *
+     * @param concord null if Concord's provider is absent
+     */
+    public ReadMark(@Nullable ProviderSupport concord, Iterable<? extends CacheManager> managers) {
+        if (concord != null) {
+            for (CacheManager manager : managers) {
+                marks.put(manager, concord.mark(manager));
+            }
+        }
+    }
+
+    public long nanos() {
+        return nanos;
+    }
+
+    /** Returns the {@link ProviderSupport#mark} of a manager; null if it has none. */
+    public @Nullable Object of(CacheManager manager) {
+        return marks.get(manager);
+    }
+}
