@@ -4,11 +4,13 @@ import com.google.gson.JsonObject;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ClientActivity;
 import io.concordcache.raft.store.ClusterDiagnostics;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.LeasedClients;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.RegionUse;
@@ -119,8 +121,8 @@ final class ClusterRoutes {
         ClusterDiagnostics diagnostics = request.caller().isAdmin() ? all : all.withoutAddresses();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         for (MemberStatus member : status.members()) {
-            StoreMetrics.LeasedClients clients = member.clients();
-            StoreMetrics.ClientActivity activity = member.activity();
+            LeasedClients clients = member.clients();
+            ClientActivity activity = member.activity();
             members.add(Json.object(
                     "id",
                     member.member().name(),

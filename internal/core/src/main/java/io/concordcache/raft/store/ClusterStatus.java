@@ -1,8 +1,6 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.store.StoreMetrics.ClientActivity;
-import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -80,30 +80,6 @@ public record StoreMetrics(
     }
 
     /**
-     * Clients that serve linearizable reads from their near caches, under a lease from this member.
-     *
-     * @param leases the number of clients with a lease
-     * @param copies the total number of keys that they may have cached
-     * @param drops the number of invalidations sent to them
-     * @param waiting the number of unacknowledged invalidations, which delay writes
-     */
-    public record LeasedClients(long leases, long copies, long drops, long waiting) {
-        public static final LeasedClients NONE = new LeasedClients(0, 0, 0, 0);
-    }
-
-    /**
-     * How clients' reads were served. Clients report their local hits to a member when they renew their lease.
-     *
-     * @param connected the number of clients with a connection to the member, idle ones included; 0 on a client
-     * @param localHits the number of keys that a near cache served
-     * @param remoteReads the number of keys for which a read waited for a member
-     * @param lapsedLeases the number of leases that expired or were lost
-     */
-    public record ClientActivity(long connected, long localHits, long remoteReads, long lapsedLeases) {
-        public static final ClientActivity NONE = new ClientActivity(0, 0, 0, 0);
-    }
-
-    /**
      * Group commit metrics for the writes of this JVM.
      *
      * @param commands the number of commands sent

@@ -14,15 +14,16 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ClientActivity;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.LeaseClock;
+import io.concordcache.raft.store.LeasedClients;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
-import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -199,9 +200,9 @@ public final class MemberStatusReporter {
                 now == null ? 0 : now.clients().size(), usage.localHits(), usage.remoteReads(), usage.lapsedLeases());
     }
 
-    private StoreMetrics.LeasedClients leasedClients() {
+    private LeasedClients leasedClients() {
         SubLeases.Counts held = clients.counts();
-        return new StoreMetrics.LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
+        return new LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
     }
 
     /**

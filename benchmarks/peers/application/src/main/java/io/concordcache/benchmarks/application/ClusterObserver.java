@@ -7,8 +7,8 @@ import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.LeasedClients;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.StoreMetrics;
 import java.util.List;
 
 /** Asks the leader of a column's cluster. The last server leads in every run, because the leader's place changes the figures. */
@@ -39,7 +39,7 @@ record ClusterObserver(Column column) {
 
     /** Returns how many clients have chosen to read from the leader. */
     long clientsOfLeader() throws BenchmarkFailedException {
-        StoreMetrics.LeasedClients clients = leader().clients();
+        LeasedClients clients = leader().clients();
         return clients == null ? 0 : clients.leases();
     }
 
