@@ -11,6 +11,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
@@ -386,7 +387,7 @@ final class NodeMain {
     /** Returns the id of a filler cache without a listener, creating it on first use. */
     private long unwatched(String cache) {
         return unwatched.computeIfAbsent(cache, name -> {
-            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+            Outcome created = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)));
             return created.held() ? created.afterVersion() : created.beforeVersion();
         });
     }

@@ -3,7 +3,7 @@ package io.concordcache.faults;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -93,7 +93,7 @@ final class ObservedCaches {
             id = info.id();
         } else {
             Outcome created = store.execute(
-                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
+                    new ControlCommand.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
         ListenerChecker watch = new ListenerChecker(name, !partitioned);

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -109,7 +110,7 @@ final class ShardCommands {
     private String create() {
         for (String name : List.of(STORE_CACHE, JCACHE_CACHE)) {
             var unused = store.execute(
-                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(true)));
+                    new ControlCommand.CreateCache(CacheDefinition.named(name).withPartitioned(true)));
         }
         long id = cacheId();
         for (int from = 0; from < BALLAST_ENTRIES; from += BATCH) {

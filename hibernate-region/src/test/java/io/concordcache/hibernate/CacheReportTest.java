@@ -9,8 +9,8 @@ import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.LocalCluster;
@@ -223,7 +223,8 @@ class CacheReportTest {
 
         LockId lock = new LockId(1, node.ordinal());
         List<Long> prices = List.of(access(app, Price.class).region().cacheId());
-        var unused = elsewhere.execute(new Command.SoftLock(lock, 60_000, List.of(), prices, List.of(), List.of()));
+        var unused =
+                elsewhere.execute(new SoftLockCommand.SoftLock(lock, 60_000, List.of(), prices, List.of(), List.of()));
         eventually(() -> assertThat(find(app, Price.class).misses()).isEqualTo(Map.of("locked", 1L)));
     }
 

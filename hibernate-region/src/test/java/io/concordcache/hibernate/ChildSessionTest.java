@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
@@ -39,7 +40,7 @@ class ChildSessionTest {
 
         @Override
         public Outcome execute(Command command) {
-            if (command instanceof Command.SoftLock) {
+            if (command instanceof SoftLockCommand.SoftLock) {
                 committedWhenLocked.add(committedName());
             }
             return super.execute(command);

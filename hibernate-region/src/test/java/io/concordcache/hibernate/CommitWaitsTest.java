@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
@@ -127,7 +129,7 @@ class CommitWaitsTest {
         }
 
         private void record(String how, Command command) {
-            if (command instanceof Command.SoftLock || command instanceof Command.SoftUnlock) {
+            if (command instanceof SoftLockCommand.SoftLock || command instanceof SoftLockCommand.SoftUnlock) {
                 events.add(how + command.getClass().getSimpleName());
             }
         }
@@ -395,7 +397,7 @@ class CommitWaitsTest {
     @Test
     void aLostEarlyLockIsRequestedAgain() {
         SessionFactory factory = trained(open());
-        delay(Command.SoftLock.class, CompletableFuture.failedFuture(new StoreUnavailableException("lost")));
+        delay(SoftLockCommand.SoftLock.class, CompletableFuture.failedFuture(new StoreUnavailableException("lost")));
         factory.inTransaction(this::rename);
         assertThat(events).containsSubsequence(EARLY_LOCK, SQL, LOCK, UNLOCK);
         assertCurrent(factory);
@@ -406,7 +408,7 @@ class CommitWaitsTest {
         SessionFactory factory = trained(open());
         String before = name(factory);
         CompletableFuture<?> response = new CompletableFuture<>();
-        delay(Command.SoftLock.class, response);
+        delay(SoftLockCommand.SoftLock.class, response);
         beforeExecute = command -> {
             throw new StoreUnavailableException("lost");
         };
@@ -471,7 +473,7 @@ class CommitWaitsTest {
         Runnable find = () -> factory.inTransaction(session -> session.find(LooseItem.class, 1L));
         eventually(() -> {
             CompletableFuture<?> response = new CompletableFuture<>();
-            delay(Command.SoftUnlock.class, response);
+            delay(SoftLockCommand.SoftUnlock.class, response);
             Thread user = new Thread(() -> {
                 factory.inTransaction(session -> session.find(LooseItem.class, 1L).name = newName());
                 find.run();
@@ -488,7 +490,7 @@ class CommitWaitsTest {
     void closingWaitsForPendingUnlocks() throws InterruptedException {
         SessionFactory factory = open();
         CompletableFuture<?> response = new CompletableFuture<>();
-        delay(Command.SoftUnlock.class, response);
+        delay(SoftLockCommand.SoftUnlock.class, response);
         factory.inTransaction(session -> session.persist(new AuditRow()));
         Thread closing = new Thread(factory::close);
         closing.start();
@@ -502,8 +504,8 @@ class CommitWaitsTest {
     @Test
     void anUnlockThatIsNotAwaitedStillRepairsALostLock() {
         SessionFactory factory = open();
-        network = command -> command instanceof Command.SoftUnlock unlock
-                ? local.submit(new Command.SoftUnlock(unlock.id(), List.of(), List.of()))
+        network = command -> command instanceof SoftLockCommand.SoftUnlock unlock
+                ? local.submit(new SoftLockCommand.SoftUnlock(unlock.id(), List.of(), List.of()))
                 : CompletableFuture.completedFuture(null);
         SessionFactory other = open();
         assertThat(other.getCache().contains(Item.class, 2L)).isTrue();
@@ -665,7 +667,7 @@ class CommitWaitsTest {
             factory.getCache().evict(Item.class, 1L);
             sent.clear();
             factory.inTransaction(this::rename);
-            assertThat(sent).noneMatch(Command.PutFromLoad.class::isInstance);
+            assertThat(sent).noneMatch(LoadCommand.PutFromLoad.class::isInstance);
         });
     }
 }

@@ -2,7 +2,7 @@ package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.store.CommitPredictor;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.CacheStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -43,7 +43,7 @@ public final class EarlyLocks {
     public CacheStore countOn(CacheStore store) {
         return (CacheStore) Proxy.newProxyInstance(
                 CacheStore.class.getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("submit") && arguments[0] instanceof Command.SoftLock) {
+                    if (method.getName().equals("submit") && arguments[0] instanceof SoftLockCommand.SoftLock) {
                         count.increment();
                     }
                     try {

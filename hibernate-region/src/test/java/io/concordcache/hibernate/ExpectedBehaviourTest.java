@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
@@ -241,7 +242,7 @@ class ExpectedBehaviourTest {
 
         @Override
         public CompletableFuture<List<Outcome>> submit(Command command) {
-            return command instanceof Command.PutFromLoad
+            return command instanceof LoadCommand.PutFromLoad
                     ? CompletableFuture.runAsync(() -> {}, LATER).thenCompose(now -> super.submit(command))
                     : super.submit(command);
         }

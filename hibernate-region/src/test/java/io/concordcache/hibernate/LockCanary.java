@@ -1,6 +1,6 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.CacheStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -16,7 +16,7 @@ public enum LockCanary {
     public CacheStore on(CacheStore store) {
         return (CacheStore) Proxy.newProxyInstance(
                 CacheStore.class.getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof Command.SoftLock lock) {
+                    if (arguments != null && arguments[0] instanceof SoftLockCommand.SoftLock lock) {
                         arguments[0] = weaken(lock);
                     }
                     try {
@@ -27,8 +27,8 @@ public enum LockCanary {
                 });
     }
 
-    private Command.SoftLock weaken(Command.SoftLock lock) {
-        return new Command.SoftLock(
+    private SoftLockCommand.SoftLock weaken(SoftLockCommand.SoftLock lock) {
+        return new SoftLockCommand.SoftLock(
                 lock.id(),
                 lock.ttlMillis(),
                 lock.slots(),

@@ -9,7 +9,9 @@ import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
@@ -274,7 +276,7 @@ class ReadWaitsTest {
     }
 
     private void commitAndHoldUnlocks(int count, Runnable transaction) {
-        isHeld = command -> command instanceof Command.SoftUnlock
+        isHeld = command -> command instanceof SoftLockCommand.SoftUnlock
                 && Stream.of(Thread.currentThread().getStackTrace())
                         .noneMatch(frame -> frame.getMethodName().equals("cancel"));
         for (int i = 0; i < count; i++) {
@@ -284,7 +286,7 @@ class ReadWaitsTest {
     }
 
     private void assertOnlyLoadersWait() {
-        isHeld = Command.PutFromLoad.class::isInstance;
+        isHeld = LoadCommand.PutFromLoad.class::isInstance;
         assertThat(first.runWithoutWait(this::name)).isOne();
         assertThat(second.runWithoutWait(this::name)).isOne();
         assertThat(first.runWithWait(this::name)).isZero();
@@ -315,7 +317,7 @@ class ReadWaitsTest {
     @Test
     void aThreadWaitsForTheLoadThatSparedItsOwn() throws Exception {
         open(client());
-        isHeld = Command.PutFromLoad.class::isInstance;
+        isHeld = LoadCommand.PutFromLoad.class::isInstance;
         first.run(this::queryItems);
         second.run(this::queryItems);
         assertThat(second.runWithWait(this::name)).isZero();
@@ -366,7 +368,7 @@ class ReadWaitsTest {
         open(local());
         visits();
         insertAndHoldUnlocks(1);
-        isHeld = Command.PutFromLoad.class::isInstance;
+        isHeld = LoadCommand.PutFromLoad.class::isInstance;
         assertThat(visits()).isOne();
         held.clear();
         isHeld = command -> true;
@@ -565,7 +567,7 @@ class ReadWaitsTest {
     void aReadStopsWaitingForAnUnlockAtTheReadTimeout() throws SQLException {
         open(local(), Map.of("hibernate.cache.concord.read-timeout", "10ms"));
         first.run(this::name);
-        isHeld = Command.SoftUnlock.class::isInstance;
+        isHeld = SoftLockCommand.SoftUnlock.class::isInstance;
         first.run(this::rename);
 
         assertThat(second.run(this::assertRenamed)).isOne();

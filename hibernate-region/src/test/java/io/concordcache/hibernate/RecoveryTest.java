@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -110,7 +112,7 @@ class RecoveryTest {
     private void failNextLock() {
         AtomicBoolean failed = new AtomicBoolean();
         cut.beforeExecute(command -> {
-            if (command instanceof Command.SoftLock && !failed.getAndSet(true)) {
+            if (command instanceof SoftLockCommand.SoftLock && !failed.getAndSet(true)) {
                 throw new StoreUnavailableException("one call fails");
             }
         });
@@ -190,7 +192,7 @@ class RecoveryTest {
     void aRegionThatWasRecreatedMeanwhileIsCleared() {
         start("degrade");
         cut.startOutage();
-        store.execute(new Command.DestroyCache(store.cache(REGION).id()));
+        store.execute(new ControlCommand.DestroyCache(store.cache(REGION).id()));
         eventually().until(() -> isHit(other));
         rename(writer, "new");
         cut.endOutage();
@@ -201,7 +203,7 @@ class RecoveryTest {
     @Test
     void anEvictionReachesARegionThatWasRecreated() {
         start("fail");
-        store.execute(new Command.DestroyCache(store.cache(REGION).id()));
+        store.execute(new ControlCommand.DestroyCache(store.cache(REGION).id()));
         eventually().until(() -> isHit(other));
         writer.getCache().evictEntityData(Item.class, 1L);
         assertThat(other.getCache().containsEntity(Item.class, 1L)).isFalse();
@@ -238,7 +240,8 @@ class RecoveryTest {
         cut.startOutage();
         rename(writer, "new");
         cut.beforeExecute(command -> {
-            if (command instanceof Command.SoftLock lock && !lock.slots().isEmpty()) {
+            if (command instanceof SoftLockCommand.SoftLock lock
+                    && !lock.slots().isEmpty()) {
                 throw new RequestRejectedException(RequestRejectedException.Reason.KEY_TOO_LARGE, "too large");
             }
         });

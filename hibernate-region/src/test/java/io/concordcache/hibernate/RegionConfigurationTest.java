@@ -14,7 +14,7 @@ import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.local.LocalStore;
@@ -176,7 +176,7 @@ class RegionConfigurationTest {
     void anUpgradeDropsNoEntry() {
         store = new LocalStore(System::currentTimeMillis);
         opened.push(store);
-        store.execute(new Command.CreateCache(new CacheDefinition(
+        store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                 ITEMS,
                 ExpiryRule.ETERNAL,
                 10_000,

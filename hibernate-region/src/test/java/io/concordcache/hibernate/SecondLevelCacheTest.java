@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import jakarta.transaction.Synchronization;
@@ -334,7 +335,7 @@ class SecondLevelCacheTest {
             assertThat(sent)
                     .extracting(Command::getClass)
                     .asInstanceOf(InstanceOfAssertFactories.LIST)
-                    .containsExactly(Command.SoftLock.class, Command.SoftUnlock.class);
+                    .containsExactly(SoftLockCommand.SoftLock.class, SoftLockCommand.SoftUnlock.class);
         }
         assertThat(nameOf(b, 150)).isEqualTo("new");
     }

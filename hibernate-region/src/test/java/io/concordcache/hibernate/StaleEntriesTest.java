@@ -3,7 +3,9 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
@@ -31,8 +33,9 @@ class StaleEntriesTest {
 
         @Override
         public Outcome execute(Command command) {
-            locked = command instanceof Command.SoftLock || (locked && !(command instanceof Command.SoftUnlock));
-            if (locked && command instanceof Command.Invalidate) {
+            locked = command instanceof SoftLockCommand.SoftLock
+                    || (locked && !(command instanceof SoftLockCommand.SoftUnlock));
+            if (locked && command instanceof LoadCommand.Invalidate) {
                 throw new StoreUnavailableException("not sent");
             }
             return super.execute(command);

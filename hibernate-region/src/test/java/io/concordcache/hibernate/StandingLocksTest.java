@@ -9,6 +9,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -280,7 +281,7 @@ class StandingLocksTest {
 
     private long standingLocks() {
         return allSent.stream()
-                .filter(command -> command instanceof Command.SoftLock lock && lock.ttlMillis() == STANDING_TTL)
+                .filter(command -> command instanceof SoftLockCommand.SoftLock lock && lock.ttlMillis() == STANDING_TTL)
                 .count();
     }
 
@@ -306,7 +307,8 @@ class StandingLocksTest {
             write.run();
             insert(clock);
             return allSent.stream()
-                            .filter(command -> command instanceof Command.SoftLock lock && lock.ttlMillis() == 10_000)
+                            .filter(command ->
+                                    command instanceof SoftLockCommand.SoftLock lock && lock.ttlMillis() == 10_000)
                             .count()
                     >= 3;
         });
@@ -318,7 +320,7 @@ class StandingLocksTest {
         SessionFactory writer = writer(storeOf(kind));
         SessionFactory reader = reader();
         insert(writer);
-        assertThat(sent).as("the first commit").hasAtLeastOneElementOfType(Command.SoftLock.class);
+        assertThat(sent).as("the first commit").hasAtLeastOneElementOfType(SoftLockCommand.SoftLock.class);
         awaitStandingLock(writer);
         awaitSilent(() -> writer.inStatelessTransaction(session -> Stateless.insert(session, new Audit())));
         awaitSilent(() -> writer.inTransaction(session ->
@@ -331,7 +333,7 @@ class StandingLocksTest {
         awaitHitBetweenWrites(writer, reader);
         sent.clear();
         insert(writer);
-        assertThat(sent).hasAtLeastOneElementOfType(Command.SoftLock.class);
+        assertThat(sent).hasAtLeastOneElementOfType(SoftLockCommand.SoftLock.class);
         assertThat(isHit(reader)).isFalse();
     }
 
@@ -425,10 +427,10 @@ class StandingLocksTest {
             hasLease = false;
             connection.commit();
         });
-        assertThat(sent).hasAtLeastOneElementOfType(Command.SoftLock.class);
+        assertThat(sent).hasAtLeastOneElementOfType(SoftLockCommand.SoftLock.class);
         sent.clear();
         nextCommit.set(connection -> {
-            assertThat(sent).hasAtLeastOneElementOfType(Command.SoftLock.class);
+            assertThat(sent).hasAtLeastOneElementOfType(SoftLockCommand.SoftLock.class);
             connection.commit();
         });
         insert(writer);

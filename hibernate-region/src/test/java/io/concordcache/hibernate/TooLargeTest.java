@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -112,7 +112,7 @@ class TooLargeTest {
             assertThat(store.caches()).isNotEmpty();
             a.inTransaction(session -> {
                 session.find(Order.class, 1L).number = LONG;
-                store.caches().forEach(region -> store.execute(new Command.DestroyCache(region.id())));
+                store.caches().forEach(region -> store.execute(new ControlCommand.DestroyCache(region.id())));
             });
         }
         assertThat(a.<String>fromSession(session -> session.find(Order.class, 1L).number))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import jakarta.transaction.Synchronization;
 import java.io.IOException;
@@ -347,7 +347,7 @@ class UnavailableTest {
     void aDestroyedRegionIsRecreated() {
         open(Map.of());
         long region = store.cache("hibernate:" + Item.class.getName()).id();
-        store.execute(new Command.DestroyCache(region));
+        store.execute(new ControlCommand.DestroyCache(region));
         rename();
         assertThat(name(other)).isEqualTo("new");
         assertThat(store.cache("hibernate:" + Item.class.getName()).id()).isNotEqualTo(region);

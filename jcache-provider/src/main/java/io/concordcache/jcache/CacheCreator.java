@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
@@ -44,7 +44,7 @@ final class CacheCreator {
         for (int i = 0; i < ATTEMPTS; i++) {
             CacheInfo existing;
             try {
-                Outcome outcome = store.execute(new Command.CreateCache(request.definition()));
+                Outcome outcome = store.execute(new ControlCommand.CreateCache(request.definition()));
                 if (outcome.held()) {
                     return new CacheInfo(outcome.afterVersion(), request.definition());
                 }

@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Objects;
@@ -98,12 +98,12 @@ final class CacheRecreator {
             return false;
         }
         // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
-        var unused = store.execute(new Command.Tick());
+        var unused = store.execute(new ControlCommand.Tick());
         if (subscriptions.sawDestroyed() || !store.checkLost(lostId, rollbacks, store.caches())) {
             onGone(DESTROYED);
             return false;
         }
-        Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
+        Outcome created = store.execute(new ControlCommand.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first
         if (!created.held() && !hasSameTypes(now, last)) {
             onGone("was lost in a rollback and replaced by a cache with other types");

@@ -6,10 +6,12 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
@@ -164,12 +166,13 @@ final class StoreView implements InstrumentedStore {
             return withCacheId(batch, now);
         } else if (command instanceof Command.Clear) {
             return new Command.Clear(now);
-        } else if (command instanceof Command.FenceLoads fence) {
-            return new Command.FenceLoads(now, fence.keys());
-        } else if (command instanceof Command.BeginUpdate begin) {
-            return new Command.BeginUpdate(now, begin.id(), begin.ttlMillis(), begin.wholeCache(), begin.keys());
-        } else if (command instanceof Command.EndUpdate end) {
-            return new Command.EndUpdate(
+        } else if (command instanceof LoadCommand.FenceLoads fence) {
+            return new LoadCommand.FenceLoads(now, fence.keys());
+        } else if (command instanceof SoftLockCommand.BeginUpdate begin) {
+            return new SoftLockCommand.BeginUpdate(
+                    now, begin.id(), begin.ttlMillis(), begin.wholeCache(), begin.keys());
+        } else if (command instanceof SoftLockCommand.EndUpdate end) {
+            return new SoftLockCommand.EndUpdate(
                     now,
                     end.id(),
                     end.wholeCache(),

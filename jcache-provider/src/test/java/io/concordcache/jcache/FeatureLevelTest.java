@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.PrefixLock;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -64,16 +65,17 @@ class FeatureLevelTest {
         RolesFixture.startMembers(provider, addresses, "").forEach(manager -> stores.add(store(manager)));
         CacheStore client = store(provider.getCacheManager(URI.create("concord://" + addresses.get(0)), null));
         stores.add(client);
-        long cache = client.execute(new Command.CreateCache(CacheDefinition.named("c")))
+        long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         PrefixLock prefix = new PrefixLock(cache, Bytes.EMPTY, 0, List.of());
 
         for (CacheStore store : stores) {
             LockId id = new LockId(1, stores.indexOf(store) + 1);
-            assertThat(store.execute(new Command.SoftLock(id, 1_000, List.of(), List.of(), List.of(prefix), List.of()))
+            assertThat(store.execute(new SoftLockCommand.SoftLock(
+                                    id, 1_000, List.of(), List.of(), List.of(prefix), List.of()))
                             .held())
                     .isTrue();
-            assertThatThrownBy(() -> store.execute(new Command.SetLevel(2)))
+            assertThatThrownBy(() -> store.execute(new ControlCommand.SetLevel(2)))
                     .isInstanceOf(RequestRejectedException.class)
                     .hasMessageContaining("concord upgrade finalize");
         }

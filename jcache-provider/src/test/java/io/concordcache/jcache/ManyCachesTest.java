@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TcpProxy;
@@ -37,7 +37,8 @@ class ManyCachesTest {
 
     private static void createOthers(CacheStore store, int from, int to) {
         CompletableFuture.allOf(IntStream.range(from, to)
-                        .mapToObj(i -> store.submit(new Command.CreateCache(CacheDefinition.named("other-" + i))))
+                        .mapToObj(
+                                i -> store.submit(new ControlCommand.CreateCache(CacheDefinition.named("other-" + i))))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
     }
@@ -66,7 +67,7 @@ class ManyCachesTest {
                 CacheDefinition now = info.definition();
                 CacheDefinition next =
                         new CacheDefinition(now.name(), now.expiry(), 77, now.maxBytes(), now.attributes());
-                var unused = store.execute(new Command.CreateCache(Amendment.next(info, next, now, "a test")));
+                var unused = store.execute(new ControlCommand.CreateCache(Amendment.next(info, next, now, "a test")));
                 await().atMost(Duration.ofSeconds(20))
                         .until(() -> log.all().stream().anyMatch(line -> line.contains("77")));
             }

@@ -10,7 +10,9 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
@@ -272,8 +274,8 @@ class OlderDataTest {
         long region = requireNonNull(store.cache(CacheDefinition.nameOfRegion("rows")))
                 .id();
         Bytes bytes = Bytes.wrap(key.getBytes(StandardCharsets.UTF_8));
-        long now = store.execute(new Command.Tick()).afterVersion();
-        return store.execute(new Command.PutFromLoad(new Slot(region, bytes), now, bytes, rowVersion))
+        long now = store.execute(new ControlCommand.Tick()).afterVersion();
+        return store.execute(new LoadCommand.PutFromLoad(new Slot(region, bytes), now, bytes, rowVersion))
                 .held();
     }
 

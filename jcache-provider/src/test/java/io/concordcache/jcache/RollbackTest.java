@@ -10,6 +10,7 @@ import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Stamp;
@@ -232,7 +233,7 @@ class RollbackTest {
                 try (CacheStore store =
                         ShardClients.connect(ClientSettings.of("concord", List.of(Member.parse(address))))) {
                     assertThat(store.admin().status().featureLevel()).isEqualTo(3);
-                    store.execute(new Command.CreateCache(CacheDefinition.named(cache)));
+                    store.execute(new ControlCommand.CreateCache(CacheDefinition.named(cache)));
                 }
             });
         } finally {
@@ -275,6 +276,6 @@ class RollbackTest {
 
     private static void beginEpoch(CacheManager member) {
 
-        storeOf(member).execute(new Command.Tick()); // begins an epoch that no other log has
+        storeOf(member).execute(new ControlCommand.Tick()); // begins an epoch that no other log has
     }
 }

@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -34,10 +34,10 @@ class StoreViewTest {
                         }
                     });
             CacheDefinition definition = CacheDefinition.named("c");
-            long id = store.execute(new Command.CreateCache(definition)).afterVersion();
+            long id = store.execute(new ControlCommand.CreateCache(definition)).afterVersion();
             StoreView view = new StoreView(ofClient, "c", id);
             assertThat(view.updateDefinition(definition)).isTrue();
-            store.execute(new Command.DestroyCache(id)); // simulates a loss: there is no listener to notify
+            store.execute(new ControlCommand.DestroyCache(id)); // simulates a loss: there is no listener to notify
             meanwhile.set(() -> assertThat(view.recreateIfLost(id)).isTrue());
             assertThat(view.isGone(ReadLevel.LINEARIZABLE)).isFalse();
         }

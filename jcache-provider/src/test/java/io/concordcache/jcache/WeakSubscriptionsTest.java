@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
@@ -34,7 +34,7 @@ class WeakSubscriptionsTest {
                     },
                     change -> events.add(change.kind()));
             recreation.join();
-            store.execute(new Command.DestroyCache(recreated));
+            store.execute(new ControlCommand.DestroyCache(recreated));
 
             assertThat(events).containsExactly(Change.Kind.DESTROYED);
             subscription.close();
@@ -71,7 +71,7 @@ class WeakSubscriptionsTest {
             isDown.set(true);
             subscriptions.resubscribeAll(recreated);
             await().until(() -> events.contains("gap"));
-            store.execute(new Command.DestroyCache(recreated));
+            store.execute(new ControlCommand.DestroyCache(recreated));
 
             assertThat(events).containsExactly("gap", Change.Kind.DESTROYED);
             subscription.close();
@@ -79,7 +79,7 @@ class WeakSubscriptionsTest {
     }
 
     private static long create(CacheStore store, String name) {
-        return store.execute(new Command.CreateCache(CacheDefinition.named(name)))
+        return store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                 .afterVersion();
     }
 }

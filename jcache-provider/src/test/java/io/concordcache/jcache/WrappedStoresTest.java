@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -48,7 +48,7 @@ class WrappedStoresTest extends JCacheFixture {
     }
 
     private StoreView view(CacheStore store) {
-        Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+        Outcome created = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)));
         return new StoreView(store, name, created.afterVersion());
     }
 

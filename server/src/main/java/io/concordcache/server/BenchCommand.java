@@ -4,8 +4,8 @@ import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -58,7 +58,7 @@ final class BenchCommand implements Callable<Integer> {
         }
         try (RoutingStore store = target.connect()) {
             CacheDefinition definition = CacheDefinition.named(CACHE);
-            long id = store.execute(new Command.CreateCache(definition)).afterVersion();
+            long id = store.execute(new ControlCommand.CreateCache(definition)).afterVersion();
             CacheInfo cache = new CacheInfo(id, definition);
             try {
                 run(store, cache);
@@ -83,7 +83,7 @@ final class BenchCommand implements Callable<Integer> {
                                 "max-us",
                                 micros(all, 1)));
             } finally {
-                var unused = store.execute(new Command.DestroyCache(id));
+                var unused = store.execute(new ControlCommand.DestroyCache(id));
             }
             return 0;
         }

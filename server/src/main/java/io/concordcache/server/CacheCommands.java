@@ -151,7 +151,7 @@ final class CacheCommands {
         int run(RoutingStore store) {
             CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
             CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(name));
-            Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
+            Outcome created = store.execute(new io.concordcache.raft.core.ControlCommand.CreateCache(
                     partitioned ? PartitioningResolver.setByCommand(merged, true) : merged));
             if (!created.held()) {
                 throw new IllegalArgumentException("cache '" + name + "' already exists");

@@ -10,7 +10,7 @@ import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
@@ -141,7 +141,7 @@ class CacheSettingsTest {
     private static void createAsPreviousRelease(String name) {
         Map<String, String> attributes =
                 CacheProperty.attributesWithoutOrigins(CacheText.definition(name, null, null, null));
-        server.execute(new Command.CreateCache(
+        server.execute(new ControlCommand.CreateCache(
                 new CacheDefinition(name, ExpiryRule.ETERNAL, 10_000, 64 << 20, new TreeMap<>(attributes))));
     }
 
@@ -202,7 +202,7 @@ class CacheSettingsTest {
     @Test
     void defaultsLeaveSessionsAndRegionsAlone() {
         CacheDefinition sessions = CacheDefinition.named("spring-sessions");
-        server.execute(new Command.CreateCache(sessions));
+        server.execute(new ControlCommand.CreateCache(sessions));
         application("&caches.default.time-to-live=1s").getCache(sessions.name());
         assertThat(server.cache(sessions.name()).definition()).isEqualTo(sessions);
         run("cache create flags");

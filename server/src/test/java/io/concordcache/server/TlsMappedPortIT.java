@@ -7,6 +7,7 @@ import io.concordcache.admin.EntryText;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -91,7 +92,7 @@ class TlsMappedPortIT {
                 .toList();
         cluster = LocalCluster.start(members, TlsMappedPortIT::secured);
         port = new TcpProxy(members.get(0));
-        orders = leader().execute(new Command.CreateCache(CacheText.definition("orders", null, null, null)))
+        orders = leader().execute(new ControlCommand.CreateCache(CacheText.definition("orders", null, null, null)))
                 .afterVersion();
         Mutation seed = new Mutation.Put(EntryText.value("v"), Expiry.BY_RULE);
         leader().execute(new Command.Write(orders, EntryText.value("seed"), Condition.ANY, seed));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
@@ -83,7 +83,7 @@ class TracingProcessIT {
                 trace = request.getSpanContext().getTraceId();
                 try (Scope scope = request.makeCurrent()) {
                     assertThat(scope).isNotNull();
-                    assertThat(client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+                    assertThat(client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                                     .held())
                             .isTrue();
                     assertThat(client.caches()).hasSize(1);

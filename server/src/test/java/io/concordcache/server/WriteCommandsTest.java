@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -88,14 +89,14 @@ class WriteCommandsTest {
     }
 
     private void create(String name) {
-        store.execute(new Command.CreateCache(CacheText.definition(name, null, null, null)));
+        store.execute(new ControlCommand.CreateCache(CacheText.definition(name, null, null, null)));
     }
 
     private void create(String name, String attribute, String value) {
         CacheDefinition plain = CacheText.definition(name, null, null, null);
         TreeMap<String, String> attributes = new TreeMap<>(plain.attributes());
         attributes.put(attribute, value);
-        store.execute(new Command.CreateCache(
+        store.execute(new ControlCommand.CreateCache(
                 new CacheDefinition(name, plain.expiry(), plain.maxEntries(), plain.maxBytes(), attributes)));
     }
 
@@ -143,7 +144,7 @@ class WriteCommandsTest {
     void aCacheThatIsDestroyedDuringACommandIsReported(String line) {
         create("gone");
         CacheInfo cache = store.cache("gone");
-        store.execute(new Command.DestroyCache(cache.id()));
+        store.execute(new ControlCommand.DestroyCache(cache.id()));
         List<CommandLine> parsed = Main.commandLine().parseArgs(arguments(line)).asCommandLineList();
         CacheCommand command = parsed.get(parsed.size() - 1).getCommand();
 
@@ -157,7 +158,7 @@ class WriteCommandsTest {
 
     @Test
     void importedEntriesGetTheCurrentTimeToLiveOfTheCache() throws IOException {
-        store.execute(new Command.CreateCache(CacheText.definition("tokens", null, null, Duration.ofHours(1))));
+        store.execute(new ControlCommand.CreateCache(CacheText.definition("tokens", null, null, Duration.ofHours(1))));
         String[] lines = {
             "{'key':'absent','value':'v'}",
             "{'key':'null','value':'v','ttl-ms':null}",

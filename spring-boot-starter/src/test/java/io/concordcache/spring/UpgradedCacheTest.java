@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Map;
@@ -17,7 +17,7 @@ class UpgradedCacheTest {
     private static void createAsRelease020(CacheStore store, String name) {
         Map<String, String> attributes =
                 Map.of("key-type", "java.lang.Object", "value-type", "java.lang.Object", "expiry", "by rule");
-        store.execute(new Command.CreateCache(
+        store.execute(new ControlCommand.CreateCache(
                 new CacheDefinition(name, ExpiryRule.ETERNAL, 10_000, 64 << 20, new TreeMap<>(attributes))));
     }
 

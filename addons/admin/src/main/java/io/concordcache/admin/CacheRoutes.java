@@ -7,7 +7,7 @@ import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Role;
@@ -152,7 +152,7 @@ final class CacheRoutes {
         CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(given.name()));
         CacheDefinition definition =
                 partitioned == null ? merged : PartitioningResolver.setByCommand(merged, partitioned);
-        Outcome created = store.execute(new Command.CreateCache(definition));
+        Outcome created = store.execute(new ControlCommand.CreateCache(definition));
         if (!created.held()) {
             throw ProblemException.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");
         }

@@ -11,7 +11,7 @@ import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.access.AuditLog;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
@@ -83,7 +83,7 @@ class AccessControlIT {
 
     private static void makeCaches(MemberStore store) {
         for (String name : List.of("orders", "users")) {
-            var made = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+            var made = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)));
             assertThat(made.afterVersion()).isPositive();
         }
     }

@@ -9,6 +9,7 @@ import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
@@ -52,7 +53,7 @@ class AdminIT {
 
     @BeforeEach
     void createCache() {
-        var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
+        var made = port.store().execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         var cleared = port.store().execute(new Command.Clear(made.afterVersion()));
         assertThat(cleared.held()).isTrue();
     }

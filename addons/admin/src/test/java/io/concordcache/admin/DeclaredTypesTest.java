@@ -3,7 +3,7 @@ package io.concordcache.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.ReadLevel;
@@ -36,7 +36,7 @@ class DeclaredTypesTest {
     private static String create(Class<?> keyType, Class<?> valueType) {
         String name = keyType.getSimpleName() + "-" + valueType.getSimpleName();
         port.store()
-                .execute(new Command.CreateCache(new CacheDefinition(
+                .execute(new ControlCommand.CreateCache(new CacheDefinition(
                         name,
                         ExpiryRule.ETERNAL,
                         CacheDefinition.UNBOUNDED,

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +36,7 @@ class LimitsIT {
     @BeforeAll
     static void start() throws Exception {
         port = AdminPortFixture.start(null);
-        var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
+        var made = port.store().execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         assertThat(made.held()).isTrue();
     }
 

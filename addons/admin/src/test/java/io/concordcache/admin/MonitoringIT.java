@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.settings.ClientSettings;
@@ -52,12 +53,12 @@ class MonitoringIT {
     @BeforeAll
     static void scrape() throws Exception {
         try (AdminPortFixture port = AdminPortFixture.start(null)) {
-            var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
+            var made = port.store().execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             assertThat(made.held()).isTrue();
-            var region = port.store().execute(new Command.CreateCache(CacheDefinition.named("hibernate:Item")));
+            var region = port.store().execute(new ControlCommand.CreateCache(CacheDefinition.named("hibernate:Item")));
             assertThat(region.held()).isTrue();
             var partitioned = port.store()
-                    .execute(new Command.CreateCache(
+                    .execute(new ControlCommand.CreateCache(
                             CacheDefinition.named("pages").withPartitioned(true)));
             assertThat(partitioned.held()).isTrue();
             Topology first = Topology.INITIAL.next(Topology.INITIAL.shards());

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -29,7 +29,7 @@ class RegionsIT {
     private static final CacheUse USE = new CacheUse(new RegionUse(1, 2, 3, 4, 500_000_000));
 
     private static void create(CacheStore store, String name) {
-        assertThat(store.execute(new Command.CreateCache(CacheDefinition.named(name)))
+        assertThat(store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                         .held())
                 .isTrue();
     }

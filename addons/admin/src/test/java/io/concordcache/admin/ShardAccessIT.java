@@ -12,6 +12,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Partition;
@@ -100,8 +101,8 @@ class ShardAccessIT {
         port = opened(AdminPortFixture.start(member, router, directory.resolve("access")));
         operator = connect("operator");
         shards = new ShardAdmin(operator);
-        pages = operator.execute(
-                        new Command.CreateCache(CacheDefinition.named("pages").withPartitioned(true)))
+        pages = operator.execute(new ControlCommand.CreateCache(
+                        CacheDefinition.named("pages").withPartitioned(true)))
                 .afterVersion();
         KEYS.forEach(key -> assertThat(operator.execute(put(key)).held()).isTrue());
     }
@@ -310,7 +311,8 @@ class ShardAccessIT {
         assertThat(writer.directory().readAll(PATIENCE)).hasSize(2);
         for (ShardConnection shard : writer.directory().connections()) {
             assertForbidden(
-                    "'admin' on cache 'pages'", () -> shard.store().execute(new Command.DestroyCache(partition)));
+                    "'admin' on cache 'pages'",
+                    () -> shard.store().execute(new ControlCommand.DestroyCache(partition)));
         }
         assertForbidden("all caches (*)", () -> new ShardAdmin(owner).remove("east"));
         assertAudited("CN=owner", "remove shard east", "failed");
@@ -334,7 +336,9 @@ class ShardAccessIT {
     @Test
     @Order(7)
     void theCoordinatorDeletesThePartitionsOfADestroyedCache() throws Exception {
-        assertThat(connect("owner").execute(new Command.DestroyCache(pages)).held())
+        assertThat(connect("owner")
+                        .execute(new ControlCommand.DestroyCache(pages))
+                        .held())
                 .isTrue();
         await().atMost(PATIENCE)
                 .until(() -> east.store("east1").shardState().partitions().isEmpty());

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
@@ -46,7 +47,7 @@ class UsageIT {
     private static final RoleUse ROLE = new RoleUse(REGION, "Item", 3, Map.of("locked", 4L), 2, 1);
 
     private static long create(CacheStore store, String name) {
-        long id = store.execute(new Command.CreateCache(CacheDefinition.named(name)))
+        long id = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                 .afterVersion();
         var unused =
                 store.execute(new Command.Write(id, PRESENT, Condition.ANY, new Mutation.Put(PRESENT, Expiry.ETERNAL)));

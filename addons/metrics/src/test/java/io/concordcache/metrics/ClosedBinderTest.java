@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.Garbage;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
@@ -47,7 +47,7 @@ class ClosedBinderTest {
         try (ConcordMetrics metrics = garbage.watch("the binder", new ConcordMetrics(store))) {
             metrics.bindTo(kept);
             metrics.bindTo(garbage.watch("a registry", new SimpleMeterRegistry()));
-            store.execute(new Command.CreateCache(CacheDefinition.named("orders")));
+            store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             metrics.refresh();
             assertThat(kept.getMeters()).isNotEmpty();
         }

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
@@ -72,7 +73,7 @@ class ConcordMetricsTest {
     @Test
     void showsMemoryUseAgainstTheBudget() {
         metrics.bindTo(registry);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         put(cache, "a", "x".repeat(100_000));
 
@@ -86,7 +87,7 @@ class ConcordMetricsTest {
     @Test
     void reportsTheMemberAndItsWrites() {
         metrics.bindTo(registry);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         put(cache, "a", "1");
         assertThat(store.execute(new Command.Write(cache + 1, bytes("a"), Condition.ANY, Mutation.REMOVE))
@@ -118,7 +119,7 @@ class ConcordMetricsTest {
     @Test
     void reportsRejectedWrites() {
         metrics.bindTo(registry);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         Bytes large = Bytes.wrap(new byte[MemberSettings.memory().limits().keyBytes() + 1]);
         assertThat(store.submit(
@@ -134,7 +135,7 @@ class ConcordMetricsTest {
     @Test
     void tracksCreatedAndDestroyedCaches() {
         metrics.bindTo(registry);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         put(cache, "a", "12345");
         put(cache, "b", "1");
@@ -148,7 +149,7 @@ class ConcordMetricsTest {
         assertThat(count("concord.cache.evictions", "cache", "orders")).isZero();
         assertThat(count("concord.cache.expirations", "cache", "orders")).isZero();
 
-        var gone = store.execute(new Command.DestroyCache(cache));
+        var gone = store.execute(new ControlCommand.DestroyCache(cache));
         assertThat(gone.held()).isTrue();
         metrics.refresh();
         assertThat(registry.find("concord.cache.entries").gauge()).isNull();
@@ -156,7 +157,7 @@ class ConcordMetricsTest {
 
     @Test
     void sumsTheStatisticsOfCacheInstances() {
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         assertThat(cache).isPositive();
         metrics.bindTo(registry);
@@ -179,7 +180,7 @@ class ConcordMetricsTest {
     @Test
     void aUsedCacheHasMetersBeforeTheFirstScrape() {
         metrics.bindTo(registry);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         store.used("orders", StoreObserver.Use.GET, 900);
         put(cache, "a", "1");
@@ -192,7 +193,7 @@ class ConcordMetricsTest {
 
     @Test
     void timesTheCallsOfEachCache() {
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         metrics.bindTo(registry);
         store.used("orders", StoreObserver.Use.GET, 900);
@@ -209,7 +210,7 @@ class ConcordMetricsTest {
         assertThat(registry.get("concord.cache.call").tag("call", "put").timer().count())
                 .isEqualTo(1);
 
-        var gone = store.execute(new Command.DestroyCache(cache));
+        var gone = store.execute(new ControlCommand.DestroyCache(cache));
         assertThat(gone.held()).isTrue();
         metrics.refresh();
         assertThat(registry.find("concord.cache.call").timer()).isNull();
@@ -223,7 +224,7 @@ class ConcordMetricsTest {
                         .load(other, getClass().getClassLoader(), null)
                         .node());
                 ConcordMetrics ofDisk = new ConcordMetrics(onDisk)) {
-            var unused = onDisk.execute(new Command.CreateCache(CacheDefinition.named("orders")));
+            var unused = onDisk.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             ofDisk.bindTo(registry);
             assertThat(count("concord.ratis.count", "registry", "log_worker", "name", "appendEntryCount"))
                     .isPositive();
@@ -245,10 +246,10 @@ class ConcordMetricsTest {
     void storesOfOneRegistryHaveMetersOfTheirOwn() {
         metrics.bindTo(registry);
         metrics.bindTo(registry);
-        var unused = store.execute(new Command.CreateCache(CacheDefinition.named("orders")));
+        var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         try (CacheStore second = MemberStore.start(MemberSettings.memory());
                 ConcordMetrics ofSecond = new ConcordMetrics(second)) {
-            long cache = second.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = second.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             var put = second.execute(
                     new Command.Write(cache, bytes("a"), Condition.ANY, new Mutation.Put(bytes("1"), Expiry.ETERNAL)));
@@ -291,7 +292,7 @@ class ConcordMetricsTest {
 
     @Test
     void leavesNothingBehind() {
-        var unused = store.execute(new Command.CreateCache(CacheDefinition.named("orders")));
+        var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         metrics.bindTo(registry);
         store.used("orders", StoreObserver.Use.GET, 900);
         assertThat(registry.getMeters()).isNotEmpty();
@@ -364,7 +365,7 @@ class ConcordMetricsTest {
 
     @Test
     void aSingleNodeIsHealthyUntilItIsClosed() {
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         put(cache, "a", "1");
         Health health = Health.of(store);

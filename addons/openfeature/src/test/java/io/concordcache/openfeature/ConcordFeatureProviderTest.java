@@ -14,7 +14,7 @@ import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
@@ -195,7 +195,7 @@ class ConcordFeatureProviderTest {
     @Test
     void theDefaultTtlOfCachesDoesNotExpireFlags() {
         CacheStore store = manager.unwrap(StoreHolder.class).store();
-        store.execute(new Command.CreateCache(new CacheDefinition(
+        store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                 "older", ExpiryRule.ETERNAL, 10_000, 1 << 20, new TreeMap<>(Map.of("key-type", "java.lang.String")))));
         for (String name : List.of("flags", "older", "newer")) {
             api.setProviderAndWait(name, new ConcordFeatureProvider(manager, name));

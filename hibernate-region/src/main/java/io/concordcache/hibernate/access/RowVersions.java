@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps the values of {@code @Version} attributes to numbers with the same order, which the store can compare. */
 final class RowVersions {
-    static final long NONE = Command.PutFromLoad.NO_VERSION;
+    static final long NONE = LoadCommand.PutFromLoad.NO_VERSION;
 
     private static final int MICRO_DIGITS = 6;
 

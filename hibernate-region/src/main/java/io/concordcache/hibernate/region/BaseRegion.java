@@ -16,8 +16,10 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
@@ -187,7 +189,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
                         + definition.name() + ", or set " + RegionSettings.PREFIX + "missing-region=create");
         }
         // If another node created the cache first, the command fails and its outcome carries that cache's id.
-        long id = store().store().execute(new Command.CreateCache(definition)).afterVersion();
+        long id = store().store()
+                .execute(new ControlCommand.CreateCache(definition))
+                .afterVersion();
         CacheInfo created = store().store().cache(definition.name());
         return created != null && created.id() == id ? created : new CacheInfo(id, definition);
     }
@@ -376,7 +380,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
 
     @Override
     public final void invalidate(Bytes key) {
-        store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
+        store().execute(this, cacheId -> new LoadCommand.Invalidate(new Slot(cacheId, key)));
         writer().forgetSent(key);
     }
 

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
@@ -92,7 +93,7 @@ public final class RegionWriter {
     /** Like {@link #offer}, for the removal of an entry. */
     public boolean offerInvalidation(Bytes key) {
         forgetSent(key);
-        return offer(key, new Command.Invalidate(region.slot(key)));
+        return offer(key, new LoadCommand.Invalidate(region.slot(key)));
     }
 
     /** Evicts an entry unless it has been replaced. Does not wait; local reads of the key do. */
@@ -129,7 +130,7 @@ public final class RegionWriter {
             return false;
         }
         recordSent(key, value);
-        Command.PutFromLoad load = load(key, value, rowVersion, transaction);
+        LoadCommand.PutFromLoad load = load(key, value, rowVersion, transaction);
         long lagMillis = transaction.view().lagMillis();
         CompletableFuture<List<Outcome>> queued = store.loads()
                 .add(region, load, transaction.view().nextLoad(load.began()))
@@ -155,7 +156,7 @@ public final class RegionWriter {
      * A backdated load, as from a replica, is also refused without a concurrent write. An outcome without a timestamp is that of a load
      * which this node has dropped before its own write.
      */
-    private static boolean hasMetWriter(Command.PutFromLoad load, long lagMillis, Outcome outcome) {
+    private static boolean hasMetWriter(LoadCommand.PutFromLoad load, long lagMillis, Outcome outcome) {
         boolean isBackdated = lagMillis > 0 || load.began() == Stamp.ZERO;
         return outcome.afterVersion() != 0
                 && (isBackdated ? outcome.status() == Outcome.Status.LOCKED : !outcome.held());
@@ -170,8 +171,8 @@ public final class RegionWriter {
         }
     }
 
-    private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
-        return new Command.PutFromLoad(region.slot(key), transaction.getCachingTimestamp(), value, rowVersion);
+    private LoadCommand.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
+        return new LoadCommand.PutFromLoad(region.slot(key), transaction.getCachingTimestamp(), value, rowVersion);
     }
 
     /** Like {@link #offerLoad}, but follows all earlier loads, and evicts the current entry if it does not replace it. */
@@ -189,19 +190,19 @@ public final class RegionWriter {
     public void discardRefreshed(Bytes key) {
         if (store.store().isClustered()) {
             // The store refuses a load without a timestamp, but tells whether the key is locked.
-            var unused = offerOverLock(new Command.PutFromLoad(region.slot(key), Stamp.ZERO, Bytes.EMPTY));
+            var unused = offerOverLock(new LoadCommand.PutFromLoad(region.slot(key), Stamp.ZERO, Bytes.EMPTY));
         }
         discard(key);
     }
 
     /** On a cluster, a commit that has returned may still hold its lock. Its unlock must not cache a state that is older than a refresh. */
-    private @Nullable CompletableFuture<List<Outcome>> offerOverLock(Command.PutFromLoad load) {
+    private @Nullable CompletableFuture<List<Outcome>> offerOverLock(LoadCommand.PutFromLoad load) {
         CompletableFuture<List<Outcome>> offered = store.offer(region, load);
         return offered == null || !store.store().isClustered()
                 ? offered
                 : offered.thenCompose(outcomes -> outcomes.get(0).status() == Outcome.Status.LOCKED
                         ? store.store()
-                                .submit(new Command.Invalidate(load.slot()))
+                                .submit(new LoadCommand.Invalidate(load.slot()))
                                 .thenApply(none -> outcomes)
                         : CompletableFuture.completedFuture(outcomes));
     }

@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.MissReason;
@@ -103,7 +104,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
             return;
         }
         CompletableFuture<List<Outcome>> sent =
-                store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
+                store().offer(this, new LoadCommand.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
         if (sent != null && store().store().isClustered()) {
             recreating.put(space, caller);
             var unused = sent.whenComplete((outcomes, failure) -> recreating.remove(space, caller));
@@ -182,7 +183,8 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
             long now = store().now();
             BestEffort.await(CompletableFuture.allOf(IntStream.range(0, spaces.size())
                     .filter(i -> entries.get(i) == null)
-                    .mapToObj(i -> store().offer(this, new Command.PutFromLoad(slot(spaces.get(i)), now, Bytes.EMPTY)))
+                    .mapToObj(i ->
+                            store().offer(this, new LoadCommand.PutFromLoad(slot(spaces.get(i)), now, Bytes.EMPTY)))
                     .filter(Objects::nonNull)
                     .toArray(CompletableFuture<?>[]::new)));
         }

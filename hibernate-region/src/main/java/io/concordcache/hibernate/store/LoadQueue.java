@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class LoadQueue {
 
     record Load(
             RegionHandle region,
-            Command.PutFromLoad command,
+            LoadCommand.PutFromLoad command,
             RecentLoads.Origin origin,
             CompletableFuture<List<Outcome>> outcomes) {}
 
@@ -54,7 +54,7 @@ public final class LoadQueue {
 
     /** Queues a load. The caller must then request one of the flushes. */
     public CompletableFuture<List<Outcome>> add(
-            RegionHandle region, Command.PutFromLoad command, RecentLoads.Origin origin) {
+            RegionHandle region, LoadCommand.PutFromLoad command, RecentLoads.Origin origin) {
         Load load = new Load(region, command, origin, new CompletableFuture<>());
         int size;
         synchronized (this) {

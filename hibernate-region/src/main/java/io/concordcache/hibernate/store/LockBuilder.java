@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.WriteCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,8 +39,8 @@ public final class LockBuilder {
         return slots.isEmpty() && caches.isEmpty() && prefixes.isEmpty();
     }
 
-    public Command.SoftLock build(LockId id, long timeoutMillis, List<WriteCheck> checks) {
-        return new Command.SoftLock(
+    public SoftLockCommand.SoftLock build(LockId id, long timeoutMillis, List<WriteCheck> checks) {
+        return new SoftLockCommand.SoftLock(
                 id,
                 timeoutMillis,
                 caches.isEmpty()

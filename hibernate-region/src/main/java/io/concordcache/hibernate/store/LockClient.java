@@ -3,10 +3,10 @@ package io.concordcache.hibernate.store;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -76,7 +76,7 @@ public final class LockClient {
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
      */
-    public LockResult lock(Command.SoftLock lock, BitSet failedChecks, BooleanSupplier givesUp) {
+    public LockResult lock(SoftLockCommand.SoftLock lock, BitSet failedChecks, BooleanSupplier givesUp) {
         try {
             Outcome outcome = lease.execute(lock, givesUp);
             Bytes failed = outcome.beforeValue();
@@ -102,13 +102,13 @@ public final class LockClient {
 
     /** Releases a soft lock that may be held, without waiting. */
     public void abandon(LockId id) {
-        var unused = release(new Command.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
+        var unused = release(new SoftLockCommand.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
     }
 
     /** Releases a soft lock under which nothing was committed, without waiting. */
     public void cancel(LockId id, List<Slot> marks) {
         pending.add(
-                release(new Command.SoftUnlock(id, List.of(), marks), deadline(), Set.of()),
+                release(new SoftLockCommand.SoftUnlock(id, List.of(), marks), deadline(), Set.of()),
                 UnlockIndex.Wait.AT_START,
                 UnlockScope.EMPTY,
                 List.of());
@@ -148,7 +148,7 @@ public final class LockClient {
     }
 
     /** A value that a transaction wrote, to be cached when its lock is released. */
-    public record WrittenValue(RegionHandle region, Command.Fill fill) {
+    public record WrittenValue(RegionHandle region, SoftLockCommand.Fill fill) {
         private int size() {
             return fill.value().length();
         }
@@ -222,10 +222,10 @@ public final class LockClient {
     }
 
     private CompletableFuture<Void> send(Unlock unlock) {
-        List<Command.VersionFloor> floors = floorsOf(unlock);
-        List<Command.Fill> fills =
+        List<SoftLockCommand.VersionFloor> floors = floorsOf(unlock);
+        List<SoftLockCommand.Fill> fills =
                 unlock.written.stream().map(WrittenValue::fill).toList();
-        return store.submit(new Command.SoftUnlock(unlock.id, fills, unlock.marks, floors))
+        return store.submit(new SoftLockCommand.SoftUnlock(unlock.id, fills, unlock.marks, floors))
                 .thenCompose(outcomes ->
                         outcomes.get(0).held() ? CompletableFuture.<Void>completedFuture(null) : repair(unlock.roles))
                 .exceptionallyComposeAsync(
@@ -263,7 +263,7 @@ public final class LockClient {
     private void unlockWithinLimits(Unlock unlock) {
         List<WrittenValue> largestFirst = new ArrayList<>(unlock.written);
         largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
-        List<Command.VersionFloor> floors = floorsOf(unlock);
+        List<SoftLockCommand.VersionFloor> floors = floorsOf(unlock);
         try {
             while (!tryUnlock(unlock.id, largestFirst, floors, unlock.marks, unlock.roles)) {
                 if (largestFirst.isEmpty()) {
@@ -284,30 +284,30 @@ public final class LockClient {
                 settings.visibility().replicaLag().toMillis());
     }
 
-    private List<Command.VersionFloor> floorsOf(Unlock unlock) {
+    private List<SoftLockCommand.VersionFloor> floorsOf(Unlock unlock) {
         long millis = versionFloorMillis();
         return unlock.versions.entrySet().stream()
-                .map(each -> new Command.VersionFloor(each.getKey(), each.getValue(), millis))
+                .map(each -> new SoftLockCommand.VersionFloor(each.getKey(), each.getValue(), millis))
                 .toList();
     }
 
-    private void retry(Unlock unlock, List<Command.VersionFloor> floors, Throwable failure) {
+    private void retry(Unlock unlock, List<SoftLockCommand.VersionFloor> floors, Throwable failure) {
         LOG.warn(
                 "Releasing a soft lock failed, which does not affect the database transaction; retrying, and reading the locked entries from the database meanwhile: {}",
                 failure.getMessage());
-        var unused =
-                release(new Command.SoftUnlock(unlock.id, List.of(), unlock.marks, floors), deadline(), unlock.roles);
+        var unused = release(
+                new SoftLockCommand.SoftUnlock(unlock.id, List.of(), unlock.marks, floors), deadline(), unlock.roles);
     }
 
     /** Returns false if the caller should retry without the first value or, if there is none, without the floors. */
     private boolean tryUnlock(
             LockId id,
             List<WrittenValue> written,
-            List<Command.VersionFloor> floors,
+            List<SoftLockCommand.VersionFloor> floors,
             List<Slot> marks,
             Set<RoleHandle> roles) {
         try {
-            Outcome outcome = store.execute(new Command.SoftUnlock(
+            Outcome outcome = store.execute(new SoftLockCommand.SoftUnlock(
                     id, written.stream().map(WrittenValue::fill).toList(), marks, floors));
             if (outcome.status() != Outcome.Status.HELD) {
                 repairs.clear.accept(roles);
@@ -333,7 +333,7 @@ public final class LockClient {
     }
 
     /** The result completes after the first attempt. */
-    private CompletableFuture<?> release(Command.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
+    private CompletableFuture<?> release(SoftLockCommand.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
         return store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
                 var unusedToo = timer.schedule(

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.store;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.StoreException;
@@ -37,13 +38,13 @@ public final class RoleClearer {
     Outcome clear(long regionCacheId, RoleHandle role, RoleLock extent, ClearCause cause) {
         LockBuilder builder = new LockBuilder();
         builder.addRole(regionCacheId, role, extent);
-        Command.SoftLock lock = builder.build(lockIds.get(), LOCK_MILLIS, List.of());
+        SoftLockCommand.SoftLock lock = builder.build(lockIds.get(), LOCK_MILLIS, List.of());
         Outcome outcome = store.execute(lock.prefixes().isEmpty() ? new Command.Clear(regionCacheId) : lock);
         if (outcome.held() && (extent.isAll() || lock.prefixes().isEmpty())) {
             count(role, cause);
         }
         if (outcome.held() && !lock.prefixes().isEmpty()) {
-            var unused = store.execute(new Command.SoftUnlock(lock.id(), List.of(), List.of()));
+            var unused = store.execute(new SoftLockCommand.SoftUnlock(lock.id(), List.of(), List.of()));
         }
         return outcome;
     }

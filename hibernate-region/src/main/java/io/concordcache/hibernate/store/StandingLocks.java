@@ -4,9 +4,9 @@ import io.concordcache.hibernate.store.SpaceMarkers.Marker;
 import io.concordcache.hibernate.store.StandingLock.Step;
 import io.concordcache.hibernate.store.StandingLock.View;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.store.CacheStore;
@@ -190,7 +190,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void send(Step.Lock request) {
             slots = List.of(owner.region.slot(key));
-            var unused = store.submit(new Command.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
+            var unused = store.submit(new SoftLockCommand.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
                     .whenComplete(
                             (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
         }

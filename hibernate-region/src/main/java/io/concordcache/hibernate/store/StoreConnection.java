@@ -11,6 +11,7 @@ import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
@@ -247,7 +248,7 @@ public final class StoreConnection implements AutoCloseable {
      */
     public void syncClock(long cacheId) {
         try {
-            var unused = store.execute(new Command.Invalidate(new Slot(cacheId, Bytes.EMPTY)));
+            var unused = store.execute(new LoadCommand.Invalidate(new Slot(cacheId, Bytes.EMPTY)));
         } catch (StoreException e) {
             LOG.debug("The first loads after a clear may not be cached", e);
         }

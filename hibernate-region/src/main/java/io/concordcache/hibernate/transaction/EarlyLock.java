@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +38,8 @@ final class EarlyLock {
         generation = store.generation();
         List<Slot> slots = request.keys().stream().map(LockTarget::slot).toList();
         store.loads().discard(slots);
-        outcomes =
-                store.store().submit(new Command.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
+        outcomes = store.store()
+                .submit(new SoftLockCommand.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
         expiry = store.runLater(this::releaseUnlessTaken, MAX_LEAD);
     }
 

@@ -3,8 +3,8 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -126,7 +126,7 @@ final class LockedEntries {
                 each.getValue()
                         .ifPresent(value -> written.add(new LockClient.WrittenValue(
                                 target.region(),
-                                new Command.Fill(target.region().slot(target.key()), value))));
+                                new SoftLockCommand.Fill(target.region().slot(target.key()), value))));
             }
         });
         return written;

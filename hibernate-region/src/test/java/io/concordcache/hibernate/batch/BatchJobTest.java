@@ -18,6 +18,7 @@ import io.concordcache.hibernate.batch.BatchEntities.Shelf;
 import io.concordcache.hibernate.compat.event.CompletionQueue;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleClears;
@@ -163,10 +164,10 @@ class BatchJobTest {
         session.clear();
     }
 
-    private List<Command.SoftLock> locks() {
+    private List<SoftLockCommand.SoftLock> locks() {
         return List.copyOf(commands).stream()
-                .filter(Command.SoftLock.class::isInstance)
-                .map(Command.SoftLock.class::cast)
+                .filter(SoftLockCommand.SoftLock.class::isInstance)
+                .map(SoftLockCommand.SoftLock.class::cast)
                 .toList();
     }
 
@@ -213,8 +214,8 @@ class BatchJobTest {
     @Test
     void withoutTheLockOnTheRoleThePageIsStale() {
         open();
-        canary = command -> command instanceof Command.SoftLock lock
-                ? new Command.SoftLock(lock.id(), lock.ttlMillis(), lock.slots(), List.of())
+        canary = command -> command instanceof SoftLockCommand.SoftLock lock
+                ? new SoftLockCommand.SoftLock(lock.id(), lock.ttlMillis(), lock.slots(), List.of())
                 : command;
         job.inTransaction(BatchJobTest::changeBeforeAndAfterTheLimit);
         assertThat(page()).startsWith("done [0]");

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -46,7 +47,7 @@ class StandingLockChangesTest extends ChangeFixture {
 
             @Override
             public CompletableFuture<List<Outcome>> submit(Command command) {
-                if (command instanceof Command.SoftLock lock && lock.ttlMillis() == STANDING_TTL) {
+                if (command instanceof SoftLockCommand.SoftLock lock && lock.ttlMillis() == STANDING_TTL) {
                     standingLocks.incrementAndGet();
                 }
                 return super.submit(command);

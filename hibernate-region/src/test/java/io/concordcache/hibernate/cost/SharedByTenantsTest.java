@@ -7,6 +7,7 @@ import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.cost.CostEntities.Site;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.util.List;
@@ -26,8 +27,8 @@ class SharedByTenantsTest {
             @Override
             public Outcome execute(Command command) {
                 return super.execute(
-                        isCanary && command instanceof Command.SoftLock lock
-                                ? new Command.SoftLock(lock.id(), lock.ttlMillis(), lock.slots(), lock.caches())
+                        isCanary && command instanceof SoftLockCommand.SoftLock lock
+                                ? new SoftLockCommand.SoftLock(lock.id(), lock.ttlMillis(), lock.slots(), lock.caches())
                                 : command);
             }
         };

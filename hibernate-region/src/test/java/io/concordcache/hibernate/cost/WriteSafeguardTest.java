@@ -6,6 +6,7 @@ import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ class WriteSafeguardTest {
             .filter(each -> each.safeguard != Write.Safeguard.NONE)
             .collect(Collectors.toCollection(ArrayList::new));
     private final List<Write> reported = new ArrayList<>();
-    private UnaryOperator<Command.SoftLock> sabotage = UnaryOperator.identity();
+    private UnaryOperator<SoftLockCommand.SoftLock> sabotage = UnaryOperator.identity();
 
     @Test
     void eachPageIsStaleWithoutItsSafeguard() {
@@ -81,7 +82,7 @@ class WriteSafeguardTest {
         return new ForwardingStore(new LocalStore(System::currentTimeMillis)) {
             @Override
             public Outcome execute(Command command) {
-                return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);
+                return super.execute(command instanceof SoftLockCommand.SoftLock lock ? sabotage.apply(lock) : command);
             }
         };
     }
@@ -111,9 +112,9 @@ class WriteSafeguardTest {
         return stale;
     }
 
-    private static Command.SoftLock withoutSafeguard(Write write, Command.SoftLock lock) {
+    private static SoftLockCommand.SoftLock withoutSafeguard(Write write, SoftLockCommand.SoftLock lock) {
         Write.Safeguard removed = write.safeguard;
-        return new Command.SoftLock(
+        return new SoftLockCommand.SoftLock(
                 lock.id(),
                 lock.ttlMillis(),
                 lock.slots().stream()

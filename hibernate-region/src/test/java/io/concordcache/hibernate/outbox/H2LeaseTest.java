@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.CacheReport;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.RoleClears;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ class H2LeaseTest extends LeaseContract {
         Instance reader = start();
         reader.awaitNoSql(() -> readInEachWay(reader));
         writer.store().cutOff();
-        reader.store().hangAt(Command.SoftLock.class); // the stale entries stay in the store
+        reader.store().hangAt(SoftLockCommand.SoftLock.class); // the stale entries stay in the store
 
         writer.factory().inTransaction(session -> {
             Product product = session.find(Product.class, 1L);
@@ -65,7 +65,7 @@ class H2LeaseTest extends LeaseContract {
         Instance writer = startWithStock();
         Instance reader = start();
         reader.awaitHit(2, 0);
-        writer.store().hangAt(Command.SoftUnlock.class);
+        writer.store().hangAt(SoftLockCommand.SoftUnlock.class);
 
         writer.setAmount(1, 1);
 
@@ -210,7 +210,7 @@ class H2LeaseTest extends LeaseContract {
         Instance reader = start();
         reader.awaitHit(1, 0);
         writer.store().cutOff();
-        reader.store().hangAt(Command.SoftLock.class);
+        reader.store().hangAt(SoftLockCommand.SoftLock.class);
 
         writer.factory().inTransaction(session -> {
             session.find(Stock.class, 1L).amount = 1;

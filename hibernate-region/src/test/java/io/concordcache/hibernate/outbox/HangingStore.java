@@ -3,6 +3,7 @@ package io.concordcache.hibernate.outbox;
 import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -73,7 +74,8 @@ final class HangingStore extends ForwardingStore {
         if (cutOffTrigger.test(command)) {
             cutOff();
         }
-        if (command instanceof Command.SoftLock && !Thread.currentThread().equals(holder)) {
+        if (command instanceof SoftLockCommand.SoftLock
+                && !Thread.currentThread().equals(holder)) {
             replays.join();
         }
         return outage != null

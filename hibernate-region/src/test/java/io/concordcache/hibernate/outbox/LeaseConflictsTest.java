@@ -3,7 +3,7 @@ package io.concordcache.hibernate.outbox;
 import static io.concordcache.raft.store.OutboxLeases.WriteOutcome.WRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.SoftLockCommand;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +75,7 @@ class LeaseConflictsTest extends CartFixture {
         assertConflictIsRecorded(
                 remover,
                 () -> remover.store()
-                        .cutOffAt(command -> command instanceof Command.SoftLock lock
+                        .cutOffAt(command -> command instanceof SoftLockCommand.SoftLock lock
                                 && !lock.prefixes().isEmpty()));
     }
 

@@ -4,10 +4,13 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.nio.ByteBuffer;
@@ -86,7 +89,7 @@ final class OutboxLeaseSimulation {
     /** Its clock stands still. The expiry of a soft lock is a delayed unlock. */
     private final LocalStore store = new LocalStore(() -> 1_000);
 
-    private final long cache = store.execute(new Command.CreateCache(CacheDefinition.named("rows")))
+    private final long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("rows")))
             .afterVersion();
     private final List<Node> nodes = new ArrayList<>();
     private final List<Writer> writers = new ArrayList<>();
@@ -235,15 +238,15 @@ final class OutboxLeaseSimulation {
     }
 
     private Command load(int row) {
-        return new Command.PutFromLoad(slot(row), store.lastStamp() + 1, bytes(versions[row]));
+        return new LoadCommand.PutFromLoad(slot(row), store.lastStamp() + 1, bytes(versions[row]));
     }
 
     private Command lock(LockId id, int row) {
-        return new Command.SoftLock(id, 60_000, List.of(slot(row)), List.of());
+        return new SoftLockCommand.SoftLock(id, 60_000, List.of(slot(row)), List.of());
     }
 
-    private static Command unlock(LockId id, Command.Fill... fills) {
-        return new Command.SoftUnlock(id, List.of(fills), List.of());
+    private static Command unlock(LockId id, SoftLockCommand.Fill... fills) {
+        return new SoftLockCommand.SoftUnlock(id, List.of(fills), List.of());
     }
 
     private Slot slot(int row) {
@@ -415,7 +418,7 @@ final class OutboxLeaseSimulation {
             switch (phase) {
                 case UPDATED -> phase = node.tryLock(id, row) ? Phase.SOFT_LOCKED : Phase.WITHOUT_SOFT_LOCK;
                 case SOFT_LOCKED -> {
-                    send(unlock(id, new Command.Fill(slot(row), bytes(++versions[row]))));
+                    send(unlock(id, new SoftLockCommand.Fill(slot(row), bytes(++versions[row]))));
                     writers.remove(this);
                     count(Event.COMMIT_WITH_SOFT_LOCK);
                 }

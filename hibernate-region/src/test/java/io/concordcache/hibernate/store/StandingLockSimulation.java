@@ -8,12 +8,15 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
@@ -187,7 +190,7 @@ final class StandingLockSimulation {
             store.execute(each.command);
         }
         if (kept == 0) {
-            cacheId = apply(new Command.CreateCache(CacheDefinition.named("timestamps")))
+            cacheId = apply(new ControlCommand.CreateCache(CacheDefinition.named("timestamps")))
                     .afterVersion();
         }
         cached = null;
@@ -259,8 +262,8 @@ final class StandingLockSimulation {
                 cached = loaded;
                 apply(
                         timestamp == null
-                                ? new Command.PutFromLoad(slot(), loaded.stamp, Bytes.EMPTY)
-                                : new Command.Tick());
+                                ? new LoadCommand.PutFromLoad(slot(), loaded.stamp, Bytes.EMPTY)
+                                : new ControlCommand.Tick());
                 if (demands) {
                     apply(new Command.Write(
                             cacheId, MARKER, Condition.ANY, new Mutation.Put(QUERIED, Expiry.after(TTL))));
@@ -325,7 +328,7 @@ final class StandingLockSimulation {
 
         private void renewLease() {
             if (isConnected()) {
-                apply(new Command.Tick());
+                apply(new ControlCommand.Tick());
                 leasedUntil = now + LEASE;
                 knownEpoch = epoch;
                 knownCacheId = cacheId;
@@ -390,11 +393,13 @@ final class StandingLockSimulation {
         }
 
         private Command lockOf(LockId id, long ttlMillis, long inCache) {
-            return new Command.SoftLock(id, ttlMillis, List.of(new Slot(inCache, SPACE)), List.of());
+            return new SoftLockCommand.SoftLock(id, ttlMillis, List.of(new Slot(inCache, SPACE)), List.of());
         }
 
         private void unlock(LockId id) {
-            send(inCache -> new Command.SoftUnlock(id, List.of(), List.of(new Slot(inCache, SPACE))), outcome -> {});
+            send(
+                    inCache -> new SoftLockCommand.SoftUnlock(id, List.of(), List.of(new Slot(inCache, SPACE))),
+                    outcome -> {});
         }
 
         private void write() {

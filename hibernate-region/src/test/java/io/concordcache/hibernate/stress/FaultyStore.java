@@ -4,8 +4,10 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -100,23 +102,23 @@ final class FaultyStore implements InvocationHandler {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-        if (arguments != null && arguments[0] instanceof Command.SoftLock) {
+        if (arguments != null && arguments[0] instanceof SoftLockCommand.SoftLock) {
             LOCKS_OF_THREAD.set(locksOfThread() + 1);
         }
         if (arguments != null && isDemand(arguments[0]) && InsertWorker.isUnqueried()) {
             return CompletableFuture.failedFuture(new StoreUnavailableException("not sent"));
         }
-        if (arguments != null && arguments[0] instanceof Command.PutFromLoad load) {
+        if (arguments != null && arguments[0] instanceof LoadCommand.PutFromLoad load) {
             return late(canary == Canary.ANY_LOAD ? withoutTime(load) : load);
         }
         if (method.getName().equals("submitLoads")) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
-        if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftLock lock) {
-            arguments[0] =
-                    new Command.SoftLock(lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks());
+        if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof SoftLockCommand.SoftLock lock) {
+            arguments[0] = new SoftLockCommand.SoftLock(
+                    lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks());
         }
-        if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftUnlock) {
+        if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof SoftLockCommand.SoftUnlock) {
             return method.getName().equals("submit") ? CompletableFuture.completedFuture(List.of(HELD)) : HELD;
         }
         if (!FAIL.contains(method.getName()) || ThreadLocalRandom.current().nextInt(1000) >= failing) {
@@ -131,10 +133,10 @@ final class FaultyStore implements InvocationHandler {
     }
 
     private Object call(Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("submit") && arguments[0] instanceof Command.SoftLock lock) {
+        if (method.getName().equals("submit") && arguments[0] instanceof SoftLockCommand.SoftLock lock) {
             return submitLock(lock);
         }
-        if (method.getName().equals("submit") && arguments[0] instanceof Command.SoftUnlock unlock) {
+        if (method.getName().equals("submit") && arguments[0] instanceof SoftLockCommand.SoftUnlock unlock) {
             return submitUnlock(unlock);
         }
         try {
@@ -144,11 +146,11 @@ final class FaultyStore implements InvocationHandler {
         }
     }
 
-    private CompletableFuture<List<Outcome>> submitLock(Command.SoftLock lock) {
+    private CompletableFuture<List<Outcome>> submitLock(SoftLockCommand.SoftLock lock) {
         if (lock.ttlMillis() == STANDING_TTL_MILLIS) {
             return late(
                     canary == Canary.EXPIRED_STANDING_LOCK
-                            ? new Command.SoftLock(lock.id(), 0, lock.slots(), List.of())
+                            ? new SoftLockCommand.SoftLock(lock.id(), 0, lock.slots(), List.of())
                             : lock);
         }
         notes.count(Kind.EARLY_LOCK);
@@ -157,7 +159,7 @@ final class FaultyStore implements InvocationHandler {
         return canary == Canary.COMMIT_BEFORE_ACK ? CompletableFuture.completedFuture(List.of(HELD)) : outcomes;
     }
 
-    private CompletableFuture<List<Outcome>> submitUnlock(Command.SoftUnlock unlock) {
+    private CompletableFuture<List<Outcome>> submitUnlock(SoftLockCommand.SoftUnlock unlock) {
         notes.count(unlock.fills().isEmpty() ? Kind.ASYNC_UNLOCK : Kind.ASYNC_FILL);
         CompletableFuture<List<Outcome>> outcomes = late(unlock);
         WriteAttempt.dieSoonAt(WriteAttempt.Point.UNLOCK_SENT);
@@ -199,7 +201,7 @@ final class FaultyStore implements InvocationHandler {
                         .thenCompose(submitted -> submitted);
     }
 
-    private static Command.PutFromLoad withoutTime(Command.PutFromLoad load) {
-        return new Command.PutFromLoad(load.slot(), Long.MAX_VALUE, load.value());
+    private static LoadCommand.PutFromLoad withoutTime(LoadCommand.PutFromLoad load) {
+        return new LoadCommand.PutFromLoad(load.slot(), Long.MAX_VALUE, load.value());
     }
 }

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
@@ -153,7 +154,7 @@ public final class CacheClient {
     /** Invalidates the in-flight loads of these keys, or of all if there are none. Returns the load timestamp after that. */
     public long fenceLoads(List<Bytes> keys) {
 
-        long fenced = execute(new Command.FenceLoads(cacheId, keys)).afterVersion();
+        long fenced = execute(new LoadCommand.FenceLoads(cacheId, keys)).afterVersion();
         // The fence of a partitioned cache has no single timestamp, but a new load timestamp covers it on every shard.
         return fenced == 0 ? loadStamp() : fenced;
     }

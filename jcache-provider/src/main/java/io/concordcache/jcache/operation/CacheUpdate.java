@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
@@ -234,8 +235,8 @@ public final class CacheUpdate {
         }
         mayBeLocked = true;
         try {
-            return client.requireCache(
-                    client.execute(new Command.BeginUpdate(client.cacheId(), id, TTL.toMillis(), isWhole, some)));
+            return client.requireCache(client.execute(
+                    new SoftLockCommand.BeginUpdate(client.cacheId(), id, TTL.toMillis(), isWhole, some)));
         } catch (CacheException e) {
             mayBeLocked = wasLocked || !(e instanceof CacheUnavailableException);
             throw e;
@@ -285,7 +286,7 @@ public final class CacheUpdate {
                         Condition.ANY,
                         kept.contains(key) ? new Mutation.Touch(Expiry.UNCHANGED) : Mutation.REMOVE)));
         fills.forEach((key, fill) -> writes.put(key, put(key, fill)));
-        return new Command.EndUpdate(client.cacheId(), id, wholeCache, List.copyOf(writes.values()));
+        return new SoftLockCommand.EndUpdate(client.cacheId(), id, wholeCache, List.copyOf(writes.values()));
     }
 
     /** Lets hits resume soon after a failover. The caller defers the removals, so the entries are left unchanged. */

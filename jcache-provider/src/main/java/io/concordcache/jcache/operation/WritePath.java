@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
@@ -425,7 +426,7 @@ public final class WritePath<K, V> {
 
     /** Invalidates all in-flight loads, whose keys an iteration cannot find. */
     public void fenceLoads() {
-        var unused = client.execute(new Command.FenceLoads(client.cacheId()));
+        var unused = client.execute(new LoadCommand.FenceLoads(client.cacheId()));
     }
 
     /**

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -29,7 +29,7 @@ class CacheUpdateTest {
     @BeforeEach
     void begin() {
 
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         client = new CacheClient(store, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
         update = new CacheUpdate(
@@ -39,7 +39,7 @@ class CacheUpdateTest {
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             millis += 1_000;
-            store.execute(new Command.Tick());
+            store.execute(new ControlCommand.Tick());
         }
     }
 

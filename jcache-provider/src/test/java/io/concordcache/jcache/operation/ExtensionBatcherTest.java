@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
@@ -49,7 +49,7 @@ class ExtensionBatcherTest {
 
     /** Leaves an entry that was written 100 ms ago. */
     private void open() {
-        long cache = store.execute(new Command.CreateCache(new CacheDefinition(
+        long cache = store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                         "c", touched(TTL), CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>())))
                 .afterVersion();
         CacheStore failing = (CacheStore) Proxy.newProxyInstance(

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
@@ -30,8 +31,8 @@ class PipelinedUpdateTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
 
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
-    private final long cache =
-            store.execute(new Command.CreateCache(CacheDefinition.named("c"))).afterVersion();
+    private final long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
+            .afterVersion();
     private final AtomicInteger reads = new AtomicInteger();
     private final List<Integer> seen = new CopyOnWriteArrayList<>();
     private final OptimisticUpdater decider = decider();

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -27,7 +28,7 @@ class PolicyPutsTest {
     @CsvSource({"-1, 500", "70, 70"})
     void aCorrectionReplacesOnlyTheProvisionalDeadline(long otherTtl, long expectedTtl) {
         LocalStore store = new LocalStore(() -> NOW);
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         Command other = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, new Expiry(otherTtl)));
         CacheStore contended = (CacheStore) Proxy.newProxyInstance(

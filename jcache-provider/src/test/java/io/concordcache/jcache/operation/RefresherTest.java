@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -35,7 +36,7 @@ class RefresherTest {
     @BeforeEach
     void open() {
 
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+        long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         CacheStore pausing = (CacheStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {

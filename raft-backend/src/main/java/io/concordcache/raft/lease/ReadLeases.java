@@ -2,6 +2,7 @@ package io.concordcache.raft.lease;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.near.RecentReads;
 import java.util.Collections;
@@ -68,25 +69,25 @@ public final class ReadLeases {
     // The holder
 
     /** Returns the command that requests a lease of this duration from this time. */
-    public synchronized Command.RenewLease request(long millis, long leaseTime) {
+    public synchronized ControlCommand.RenewLease request(long millis, long leaseTime) {
         watching = true;
         if (asked.size() >= MAX_ASKED) {
             asked.clear(); // none of them was ever applied
         }
         asked.put(++lastNonce, leaseTime);
         requestedUntil = leaseTime + longest(millis);
-        return new Command.RenewLease(self, lastNonce, millis);
+        return new ControlCommand.RenewLease(self, lastNonce, millis);
     }
 
     /**
      * As {@link #revoke}, and returns the command that ends the wait for the leases requested so far. Returns null if they have expired.
      * Send it only when no client relies on them.
      */
-    public synchronized Command.@Nullable RenewLease release(long leaseTime) {
+    public synchronized ControlCommand.@Nullable RenewLease release(long leaseTime) {
         revoke();
         return requestedUntil == null || leaseTime - requestedUntil > 0
                 ? null
-                : Command.RenewLease.release(self, lastNonce);
+                : ControlCommand.RenewLease.release(self, lastNonce);
     }
 
     /** Gives up the lease and all pending requests. No read that starts afterwards relies on them. */
@@ -181,7 +182,7 @@ public final class ReadLeases {
      */
     public synchronized void applied(long index, List<Command> commands, long now) {
         for (Command command : commands) {
-            if (command instanceof Command.RenewLease lease) {
+            if (command instanceof ControlCommand.RenewLease lease) {
                 String released = lease.releasedHolder();
                 if (released != null) {
                     holders.release(released, lease.nonce());
@@ -195,7 +196,7 @@ public final class ReadLeases {
         settle();
     }
 
-    private void granted(Command.RenewLease lease, long index, long now) {
+    private void granted(ControlCommand.RenewLease lease, long index, long now) {
         holders.grant(lease.holder(), lease.nonce(), now + longest(lease.millis()), now);
         if (lease.holder().equals(self)) {
             Long since = asked.remove(lease.nonce());

@@ -2,7 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a {@link Command.Tick} when an entry is due to expire, so that it expires without traffic. Sends at most one
+ * Sends a {@link ControlCommand.Tick} when an entry is due to expire, so that it expires without traffic. Sends at most one
  * every 10 ms.
  */
 final class ExpiryTicker {
@@ -61,7 +61,7 @@ final class ExpiryTicker {
             scheduled = null;
         }
         // An applied tick reports the next deadline; a failed one is retried.
-        var unused = commit.submit(new Command.Tick(), 1).whenComplete((outcomes, failure) -> {
+        var unused = commit.submit(new ControlCommand.Tick(), 1).whenComplete((outcomes, failure) -> {
             if (failure != null) {
                 scheduleAt(deadlineMillis);
             }

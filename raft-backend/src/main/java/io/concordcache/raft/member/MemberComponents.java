@@ -93,11 +93,14 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Epochs;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -354,11 +357,13 @@ final class MemberComponents {
                         (request, caller) -> handleSettingsRequest(request),
                         new ShardChangeHandler(() -> registrations.shardAdmin().get(), authorizer),
                         new RegionReportHandler(replica, meters, peerHandler),
-                        (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         (request, caller) ->
-                                request instanceof Request.Usage ? new Response.Usage(statusReporter.usage()) : null,
+                                request instanceof StatusRequest.Activity ? statusReporter.activity() : null,
+                        (request, caller) -> request instanceof StatusRequest.Usage
+                                ? new Response.Usage(statusReporter.usage())
+                                : null,
                         (request, caller) ->
-                                request instanceof Request.Readiness asked ? readiness.respond(asked) : null,
+                                request instanceof PeerRequest.Readiness asked ? readiness.respond(asked) : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
                         new LeaderPreferenceHandler(replica, leases.clients()),
                         (request, caller) -> watches.handle(request),
@@ -370,11 +375,12 @@ final class MemberComponents {
     }
 
     private @Nullable Response handleSettingsRequest(Request request) {
-        if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
+        if (request instanceof CatalogRequest.ServerDefinition asked
+                && !asked.cache().isEmpty()) {
             return new Response.ServerDefinition(
                     registrations.serverDefinitions().apply(asked.cache()));
         }
-        return request instanceof Request.Memory
+        return request instanceof StatusRequest.Memory
                 ? new Response.Memory(
                         registrations.memory().use(), registrations.memory().dataBounds())
                 : null;

@@ -9,7 +9,9 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -201,7 +203,7 @@ public final class MemberStore implements InstrumentedStore {
     }
 
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
         try {
             loads.forEach(this::writesFor);
             return components().writes.submitAll(loads);
@@ -212,7 +214,7 @@ public final class MemberStore implements InstrumentedStore {
 
     @Override
     public Outcome execute(Command command) {
-        if (command instanceof Command.CreateCache create) {
+        if (command instanceof ControlCommand.CreateCache create) {
             LogEntryValidator.checkCacheLimit(create, components().replica.state(), components().settings);
         }
         return writesFor(command).execute(command);

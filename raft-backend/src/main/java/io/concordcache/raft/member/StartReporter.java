@@ -4,7 +4,7 @@ import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +63,7 @@ final class StartReporter {
                 var unused = components
                         .forwarding
                         .channels()
-                        .call(other, new Request.Starting(cluster.self()), ANNOUNCEMENT_TIMEOUT);
+                        .call(other, new PeerRequest.Starting(cluster.self()), ANNOUNCEMENT_TIMEOUT);
             }
         }
         intervals++;

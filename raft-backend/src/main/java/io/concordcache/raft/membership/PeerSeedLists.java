@@ -2,7 +2,7 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ public final class PeerSeedLists {
      * seeds announces itself and keeps them from bootstrapping a second one.
      */
     public synchronized void recordProbe(
-            Request.PeerIdentity caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
+            PeerRequest.PeerIdentity caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
         String name = caller.self().name();
         starting.remove(name);
         if (!ownId.isKnown() && seeds.stream().anyMatch(seed -> seed.name().equals(name))) {

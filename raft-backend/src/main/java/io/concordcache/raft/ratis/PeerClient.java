@@ -10,6 +10,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -104,7 +105,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     public CompletableFuture<MemberPosition> position(Member other, String self) {
-        return channels.call(other, new Request.Position(self), POSITION_TIMEOUT)
+        return channels.call(other, new PeerRequest.Position(self), POSITION_TIMEOUT)
                 .thenApply(response -> {
                     if (response instanceof Response.Position position) {
                         return new MemberPosition(position.lastIndex(), position.configurationIndex());

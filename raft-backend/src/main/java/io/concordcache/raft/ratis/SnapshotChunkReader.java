@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.StoreUnavailableException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ public final class SnapshotChunkReader {
      * @throws StoreUnavailableException if no snapshot reaches the requested index; one is then requested
      */
     public static Response read(
-            RatisMember member, RatisStateMachine machine, Runnable wanted, Path members, Request.Fetch asked) {
+            RatisMember member, RatisStateMachine machine, Runnable wanted, Path members, PeerRequest.Fetch asked) {
         if (!member.hasGroup()) {
             throw new StoreUnavailableException("this member has not joined a Raft group yet");
         }

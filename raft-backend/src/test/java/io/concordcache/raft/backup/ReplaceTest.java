@@ -7,6 +7,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
@@ -52,7 +53,7 @@ class ReplaceTest {
     }
 
     private static long create(CacheStore store, String name, String type, long maxEntries) {
-        return store.execute(new Command.CreateCache(definition(name, type, maxEntries)))
+        return store.execute(new ControlCommand.CreateCache(definition(name, type, maxEntries)))
                 .afterVersion();
     }
 

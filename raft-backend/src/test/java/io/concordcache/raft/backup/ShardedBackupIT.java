@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -61,7 +62,7 @@ class ShardedBackupIT {
     private static long create(CacheStore store, String name, boolean partitioned) {
         CacheDefinition definition = new CacheDefinition(
                 name, ExpiryRule.ETERNAL, CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>());
-        return store.execute(new Command.CreateCache(definition.withPartitioned(partitioned)))
+        return store.execute(new ControlCommand.CreateCache(definition.withPartitioned(partitioned)))
                 .afterVersion();
     }
 
@@ -122,7 +123,7 @@ class ShardedBackupIT {
             assertThat(store.cache("orders").id()).isEqualTo(id);
             assertRestored(store);
 
-            var unused = store.execute(new Command.DestroyCache(id));
+            var unused = store.execute(new ControlCommand.DestroyCache(id));
             var ordinary = create(store, "orders", false);
             assertThat(Backup.replace(store, file, entries -> {}).entries()).isEqualTo(6_000);
             assertThat(store.cache("orders").id()).isNotEqualTo(ordinary);

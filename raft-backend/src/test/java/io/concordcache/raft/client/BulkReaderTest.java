@@ -9,7 +9,7 @@ import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -41,7 +41,7 @@ class BulkReaderTest {
             } while (!servers.current().equals(failed));
 
             var keys = new BulkReader(servers, channels, Duration.ofSeconds(10))
-                    .keys(new Request.Keys(cache, ReadLevel.LINEARIZABLE, 0), () -> {});
+                    .keys(new StreamRequest.Keys(cache, ReadLevel.LINEARIZABLE, 0), () -> {});
 
             assertThat(keys).toIterable().containsExactly(TextCache.bytes("key"));
         }

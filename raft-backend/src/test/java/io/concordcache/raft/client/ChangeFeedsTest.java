@@ -15,10 +15,11 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class ChangeFeedsTest {
             feeds.open(TextCache.create(cluster.store("m1")), change -> {}, null)
                     .opened()
                     .join();
-            var old = (Response.ProbeResult) servers.send(new Request.Probe(null), timeout);
+            var old = (Response.ProbeResult) servers.send(new PeerRequest.Probe(null), timeout);
 
             List<Member> left = List.of(new Member("m2", "127.0.0.1", survivor.getLocalPort()));
             var epoch = new Response.Details(old.clusterId().recovered(), 1);
@@ -164,7 +165,7 @@ class ChangeFeedsTest {
         while (true) {
             ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
             long id = frame.position(1).getLong();
-            if (RequestCodec.decode(frame.slice()).request() instanceof Request.OpenStream) {
+            if (RequestCodec.decode(frame.slice()).request() instanceof StreamRequest.OpenStream) {
                 return id;
             }
         }
@@ -187,7 +188,8 @@ class ChangeFeedsTest {
         try {
             in.skipNBytes(Handshake.magic().length);
             ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-            return RequestCodec.decode(frame.position(1 + Long.BYTES).slice()).request() instanceof Request.OpenStream;
+            return RequestCodec.decode(frame.position(1 + Long.BYTES).slice()).request()
+                    instanceof StreamRequest.OpenStream;
         } catch (EOFException | SocketException e) {
             return false;
         }

@@ -3,10 +3,10 @@ package io.concordcache.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.PrefixLock;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
@@ -22,6 +22,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ class ClientLeaseIT {
                         new PrefixLock(cache, TextCache.bytes("a"), Long.MAX_VALUE, List.of(TextCache.bytes("1")));
                 // Repeats the lock too, in case the lease lapses in between.
                 await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
-                    member.execute(new Command.SoftLock(
+                    member.execute(new SoftLockCommand.SoftLock(
                             new LockId(1, 1), 60_000, List.of(), List.of(), List.of(prefix), List.of()));
 
                     assertThat(number(reader, "a1")).isEqualTo(-1);
@@ -213,7 +214,7 @@ class ClientLeaseIT {
                 TextCache.put(member, cache, "k", "2");
                 assertThat(held(member)).isEqualTo(new LeasedClients(1, 0, 1, 0));
             }
-            assertThat(((Response.ProbeResult) ask(cluster, new Request.Probe(null)))
+            assertThat(((Response.ProbeResult) ask(cluster, new PeerRequest.Probe(null)))
                             .status()
                             .clients())
                     .isNull();

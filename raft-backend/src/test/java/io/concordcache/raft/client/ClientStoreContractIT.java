@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
@@ -42,14 +43,14 @@ class ClientStoreContractIT extends CacheStoreContract {
     @Test
     void theStampsOfAReplacedClusterAreForgotten() {
         try (CacheStore client = open()) {
-            long id = client.execute(new Command.CreateCache(CacheDefinition.named("replaced")))
+            long id = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("replaced")))
                     .afterVersion();
             Bytes key = Bytes.wrap(new byte[] {1});
             client.execute(new Command.Write(id, key, Condition.ANY, new Mutation.Put(key, Expiry.ETERNAL)));
             assertThat(client.get(id, key, ReadLevel.LINEARIZABLE).version()).isEqualTo(client.lastStamp());
             client.onLogReset();
             assertThat(client.lastStamp()).isZero();
-            client.execute(new Command.DestroyCache(id));
+            client.execute(new ControlCommand.DestroyCache(id));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.link.LinkCompression;
@@ -25,9 +26,9 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -251,7 +252,7 @@ class MappedPortIT {
                         new MemberChannels(TcpProxy.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
             ResponseStream stream = channels.subscribe(
                     balancer.address(),
-                    new Request.Subscribe(cache),
+                    new StreamRequest.Subscribe(cache),
                     false,
                     new StreamFilter(7, Set.of(), false),
                     heard::add,
@@ -261,7 +262,7 @@ class MappedPortIT {
             balancer.switchTo(listening.get(leader));
             channels.reconnectStreams(balancer.address());
 
-            stream.requestProgress(new Request.Progress(7, Long.MAX_VALUE, 0));
+            stream.requestProgress(new StreamRequest.Progress(7, Long.MAX_VALUE, 0));
             TextCache.put(cluster.follower(), cache, "k", "v");
 
             await().until(() -> heard.size() == 2);
@@ -289,7 +290,7 @@ class MappedPortIT {
                 long created = TextCache.create(client);
                 List<Change> heard = new CopyOnWriteArrayList<>();
                 List<Change> unawaited = new CopyOnWriteArrayList<>();
-                long other = client.execute(new Command.CreateCache(CacheDefinition.named("other")))
+                long other = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("other")))
                         .afterVersion();
                 try (CacheStore.Subscription unused = client.subscribe(created, heard::add);
                         CacheStore.Subscription unusedToo = client.subscribe(other, unawaited::add)) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.TextCache;
@@ -59,7 +59,7 @@ class NearCacheReaderIT {
     void aWriteWaitsForNoListenerOfAnotherCache() throws Exception {
         long heard = TextCache.create(cluster.follower());
         long other = cluster.follower()
-                .execute(new Command.CreateCache(CacheDefinition.named("other")))
+                .execute(new ControlCommand.CreateCache(CacheDefinition.named("other")))
                 .afterVersion();
         CountDownLatch reached = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
@@ -92,7 +92,7 @@ class NearCacheReaderIT {
     @Test
     void aWriteWaitsForNoListenerThatIsNotAwaited() throws Exception {
         long cache = cluster.follower()
-                .execute(new Command.CreateCache(CacheDefinition.named("counted")))
+                .execute(new ControlCommand.CreateCache(CacheDefinition.named("counted")))
                 .afterVersion();
         CountDownLatch goOn = new CountDownLatch(1);
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
@@ -123,7 +123,7 @@ class NearCacheReaderIT {
     @Test
     void onlyAListenerThatNeedsValuesReceivesThem() throws Exception {
         long cache = cluster.follower()
-                .execute(new Command.CreateCache(CacheDefinition.named("keys")))
+                .execute(new ControlCommand.CreateCache(CacheDefinition.named("keys")))
                 .afterVersion();
         List<Change> withValues = new CopyOnWriteArrayList<>();
         List<Change> keysOnly = new CopyOnWriteArrayList<>();
@@ -169,7 +169,7 @@ class NearCacheReaderIT {
             });
             for (int i = 1; i <= 300; i++) {
                 TextCache.put(cluster.follower(), cache, "k", "" + i);
-                client.execute(new Command.Tick());
+                client.execute(new ControlCommand.Tick());
                 assertThat(heard).hasValue(i);
             }
         }

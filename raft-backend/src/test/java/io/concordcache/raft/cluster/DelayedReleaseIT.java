@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.DelayingCallProxy.Hold;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TcpProxy;
 import io.concordcache.raft.store.Member;
@@ -198,7 +198,7 @@ class DelayedReleaseIT {
     private static boolean isRelease(Request request) {
         return request instanceof Request.Append append
                 && append.entry().commands().stream()
-                        .anyMatch(command -> command instanceof Command.RenewLease lease && lease.millis() == 0);
+                        .anyMatch(command -> command instanceof ControlCommand.RenewLease lease && lease.millis() == 0);
     }
 
     private static boolean isFromFollower(Request request) {

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -271,7 +272,7 @@ final class MemberMain {
 
     private synchronized long cache() {
         if (cache == 0) {
-            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named("c")));
+            Outcome created = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")));
             cache = created.afterVersion();
         }
         return cache;

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
@@ -68,7 +69,7 @@ class EvictionPlannerTest {
     private long create(String name, long maxEntries, long maxBytes) {
         CacheDefinition definition =
                 new CacheDefinition(name, ExpiryRule.ETERNAL, maxEntries, maxBytes, new TreeMap<>());
-        return apply(new Command.CreateCache(definition))
+        return apply(new ControlCommand.CreateCache(definition))
                 .outcomes()
                 .get(0)
                 .get(0)
@@ -146,7 +147,7 @@ class EvictionPlannerTest {
     private void bound(long cache, long maxEntries, long maxBytes) {
         CacheInfo now = Objects.requireNonNull(machine.state().cache(cache));
         CacheDefinition next = new CacheDefinition("c", ExpiryRule.ETERNAL, maxEntries, maxBytes, new TreeMap<>());
-        apply(new Command.CreateCache(Amendment.next(now, next, next, "a test")));
+        apply(new ControlCommand.CreateCache(Amendment.next(now, next, next, "a test")));
     }
 
     @Test
@@ -213,7 +214,7 @@ class EvictionPlannerTest {
         apply(new Command.Clear(cache));
         fill(cache, 50, 10);
         assertThat(machine.state().size(cache)).isEqualTo(50);
-        apply(new Command.DestroyCache(cache));
+        apply(new ControlCommand.DestroyCache(cache));
         long again = create("c", 50, CacheDefinition.UNBOUNDED);
         fill(again, 60, 10);
         assertThat(machine.state().size(again)).isBetween(40, 50);
@@ -269,7 +270,7 @@ class EvictionPlannerTest {
         assertThat(evictions.drainReads(1000, machine.state())).isEqualTo(Map.of(bounded, List.of(key(1))));
         assertThat(evictions.drainReads(1000, machine.state())).isEmpty();
         evictions.recordRead(bounded, key(1), machine::state);
-        apply(new Command.DestroyCache(bounded));
+        apply(new ControlCommand.DestroyCache(bounded));
         assertThat(evictions.drainReads(1000, machine.state())).isEmpty();
     }
 
@@ -374,7 +375,7 @@ class EvictionPlannerTest {
                         .as("of the last 3,000 reads from key %d", firstHot)
                         .isGreaterThan(2_700);
             }
-            apply(new Command.DestroyCache(cache));
+            apply(new ControlCommand.DestroyCache(cache));
         }
     }
 
@@ -384,7 +385,7 @@ class EvictionPlannerTest {
         fill(cache, 6_000, 10);
         long full = machine.state().footprint().totalBytes();
         reclaimTo(30_000);
-        apply(new Command.Tick()); // the session forgets the outcomes of the evictions
+        apply(new ControlCommand.Tick()); // the session forgets the outcomes of the evictions
         assertThat(machine.state().footprint().totalBytes()
                         - machine.state().footprint().historyBytes())
                 .as("with its hash tables")
@@ -435,10 +436,10 @@ class EvictionPlannerTest {
 
     /** Fills a cache to its bounds, and moves half of its slots away, but none of its entries. */
     private long skewedPartition(long maxEntries, long maxBytes, ShardRegistry registry) {
-        apply(new Command.SetLevel(FeatureLevel.LATEST));
+        apply(new ControlCommand.SetLevel(FeatureLevel.LATEST));
         step(new RecoveryStep.Enroll(0, Topology.INITIAL, registry));
         step(new ShardCommand.SetTopology(Topology.INITIAL.next(Topology.INITIAL.shards())));
-        apply(new Command.CreateCache(
+        apply(new ControlCommand.CreateCache(
                 new CacheDefinition("p", ExpiryRule.ETERNAL, maxEntries, maxBytes, new TreeMap<>())
                         .withPartitioned(true)));
         long id = Partition.idOf(machine.state().cache("p").id());

@@ -3,6 +3,7 @@ package io.concordcache.raft.lease;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.history.Recorder;
@@ -156,7 +157,7 @@ class LeaseSimulation {
     List<Command> releasingAllRuns(List<Command> commands) {
         for (SimulatedMember member : members) {
             if (commands.size() == 1
-                    && commands.get(0) instanceof Command.RenewLease lease
+                    && commands.get(0) instanceof ControlCommand.RenewLease lease
                     && member.name().equals(lease.releasedHolder())) {
                 return member.releasesOfAllRuns();
             }

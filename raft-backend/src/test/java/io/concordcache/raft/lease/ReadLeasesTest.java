@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.store.Member;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class ReadLeasesTest {
     void aReleaseThatNamesNoGrantEndsNone() {
         apply(leases.request(1_000, 0));
 
-        apply(new Command.RenewLease("m1", 0, 0));
+        apply(new ControlCommand.RenewLease("m1", 0, 0));
 
         assertThat(leader.mayHold("m1", 0)).isTrue();
     }

@@ -7,6 +7,7 @@ import static io.concordcache.raft.lease.LeaseSimulation.MILLI;
 import static io.concordcache.raft.lease.LeaseSimulation.never;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.lease.LeaseSimulation.Entry;
@@ -47,7 +48,7 @@ final class SimulatedMember {
     private long leaseMillis = LEASE_MILLIS;
 
     /** The last lease request of each run, by its incarnation. */
-    final Map<Integer, Command.RenewLease> lastRequests = new TreeMap<>();
+    final Map<Integer, ControlCommand.RenewLease> lastRequests = new TreeMap<>();
 
     boolean isStopping;
     long pausedUntil;
@@ -348,7 +349,7 @@ final class SimulatedMember {
             return;
         }
         isStopping = true;
-        Command.RenewLease release = leases.release(clock());
+        ControlCommand.RenewLease release = leases.release(clock());
         simulation.afterDelegatedLeases(this, () -> {
             if (release != null) {
                 simulation.releases++;
@@ -413,13 +414,13 @@ final class SimulatedMember {
 
     List<Command> releasesOfAllRuns() {
         return lastRequests.values().stream()
-                .<Command>map(last -> Command.RenewLease.release(name(), last.nonce()))
+                .<Command>map(last -> ControlCommand.RenewLease.release(name(), last.nonce()))
                 .toList();
     }
 
     void renew() {
         if (!isStopping && simulation.wantsLease(this)) {
-            Command.RenewLease request = leases.request(leaseMillis, clock());
+            ControlCommand.RenewLease request = leases.request(leaseMillis, clock());
             lastRequests.put(incarnation, request);
             proposeLease(
                     request, simulation.random.nextInt(20) == 0 ? simulation.random.nextInt((int) (200 * MILLI)) : 0);
@@ -428,7 +429,7 @@ final class SimulatedMember {
     }
 
     /** Sends a command to the leaders. It arrives after this further delay, even if this member has restarted by then. */
-    private void proposeLease(Command.RenewLease command, long delay) {
+    private void proposeLease(ControlCommand.RenewLease command, long delay) {
         Written written = new Written(-1, Expiry.NEVER, List.of(command));
         for (SimulatedMember other : simulation.members) {
             if (other == this) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.member.LocalCluster;
@@ -72,7 +73,7 @@ class SecuredRelayTest {
                 .execute(new Command.Sharding(new ShardCommand.SetTopology(
                         Topology.INITIAL.next(List.of(Topology.INITIAL.shard(Topology.HOME), b)))));
         cache = shard.store("b1")
-                .execute(new Command.CreateCache(CacheDefinition.named("c")))
+                .execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
         withoutRoles = AUTHORITY.write(directory.resolve("client"), AUTHORITY.issue("client"));
         tls = Tls.open(withoutRoles);
@@ -133,7 +134,7 @@ class SecuredRelayTest {
                 ClientStore relayed = client.connectShard("b", shard.members())) {
             assertThat(relayed.isRelayed()).isTrue();
             assertThat(relayed.keys(cache, ReadLevel.LINEARIZABLE)).isExhausted();
-            assertThatThrownBy(() -> relayed.execute(new Command.DestroyCache(cache)))
+            assertThatThrownBy(() -> relayed.execute(new ControlCommand.DestroyCache(cache)))
                     .hasMessageContaining("token reader lacks role");
         } finally {
             ProxySelector.setDefault(before);

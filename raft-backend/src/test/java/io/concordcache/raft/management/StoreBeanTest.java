@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.node.NodeRegistry;
@@ -45,7 +46,7 @@ class StoreBeanTest {
     void aStoreIsRegisteredUntilItsLastUserCloses() throws Exception {
         try (NodeRegistry.Node node = open("concord:local?cluster.name=beans")) {
             CacheStore store = node.store();
-            long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             Bytes key = Bytes.wrap(new byte[] {1});
             Bytes value = Bytes.wrap(new byte[] {2, 3});

@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -134,7 +135,7 @@ class AccessIT {
     }
 
     private static Outcome create(CacheStore store, String name) {
-        return store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+        return store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)));
     }
 
     private static Command.Write put(long cache, String value) {
@@ -330,13 +331,14 @@ class AccessIT {
                     Reason.FORBIDDEN,
                     "'admin' on cache 'evil\\u000A\\u000Dwho=\\\"root\\\"'",
                     () -> create(owner, "evil\n\rwho=\"root\""));
-            refused(Reason.FORBIDDEN, "'admin'", () -> reader.execute(new Command.DestroyCache(made)));
+            refused(Reason.FORBIDDEN, "'admin'", () -> reader.execute(new ControlCommand.DestroyCache(made)));
             refused(Reason.FORBIDDEN, "'write'", () -> reader.execute(new Command.Clear(made)));
             refused(
                     Reason.FORBIDDEN,
                     "'admin' on all caches",
                     () -> owner.admin().transferLeadership(null));
-            assertThat(owner.execute(new Command.DestroyCache(made)).held()).isTrue();
+            assertThat(owner.execute(new ControlCommand.DestroyCache(made)).held())
+                    .isTrue();
             refused(
                     Reason.NO_CLUSTER,
                     "there is no member 'm9'",

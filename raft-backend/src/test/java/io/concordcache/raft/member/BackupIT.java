@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -178,10 +179,10 @@ class BackupIT {
     void databaseCachesAreExcluded() throws Exception {
         try (MemberStore store = MemberStore.start(MemberSettings.memory());
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {
-            long cache = store.execute(new Command.CreateCache(CacheDefinition.named("hibernate:Order")))
+            long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("hibernate:Order")))
                     .afterVersion();
             var unused = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
-            unused = store.execute(new Command.CreateCache(CacheDefinition.named("d")));
+            unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("d")));
             var contents = Backup.take(store, file(), bytes -> {});
             assertThat(contents.entries()).containsOnlyKeys("d", "hibernate:Order");
             Backup.Restored restored = Backup.restore(other, file(), entries -> {});
@@ -229,7 +230,7 @@ class BackupIT {
         try (MemberStore store = MemberStore.start(MemberSettings.memory());
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {
             for (String name : names) {
-                long cache = store.execute(new Command.CreateCache(CacheDefinition.named(name)))
+                long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                         .afterVersion();
                 var unused = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
             }

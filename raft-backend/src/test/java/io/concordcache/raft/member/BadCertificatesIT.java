@@ -19,7 +19,7 @@ import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Response;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -156,7 +156,7 @@ class BadCertificatesIT extends BadInputFixture {
 
     private static boolean serves(Member member, TlsSettings as) {
         try (RawPeer peer = RawPeer.greeted(member, as)) {
-            return peer.call(new Request.Caches()).read().response() instanceof Response.CacheList;
+            return peer.call(new CatalogRequest.Caches()).read().response() instanceof Response.CacheList;
         } catch (IOException e) {
             return false;
         }

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -22,7 +23,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ abstract class BadInputFixture {
         securedClient = ClientStore.connect(
                 ClientSettings.of("concord", List.of(securedMember)).with(shared("boss")));
         for (ClientStore client : List.of(plainClient, securedClient)) {
-            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             var unused = client.execute(
                     new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(bytes("order"), Expiry.BY_RULE)));
@@ -114,10 +115,12 @@ abstract class BadInputFixture {
                     .containsExactly(KEY);
         }
         try (RawPeer fresh = RawPeer.greeted(plainMember)) {
-            assertThat(fresh.call(new Request.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
+            assertThat(fresh.call(new CatalogRequest.Caches()).read().response())
+                    .isInstanceOf(Response.CacheList.class);
         }
         try (RawPeer fresh = RawPeer.greeted(securedMember, issuedTo("app"))) {
-            assertThat(fresh.call(new Request.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
+            assertThat(fresh.call(new CatalogRequest.Caches()).read().response())
+                    .isInstanceOf(Response.CacheList.class);
         }
     }
 

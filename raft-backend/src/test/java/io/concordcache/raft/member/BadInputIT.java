@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -22,10 +23,15 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.EncodedCommands;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -105,7 +111,7 @@ class BadInputIT extends BadInputFixture {
             assertThat(peer.isCutOff()).isTrue();
         }
         try (RawPeer peer = RawPeer.silent(securedMember)) {
-            peer.write(RawPeer.MAGIC_TLS).call(new Request.Caches());
+            peer.write(RawPeer.MAGIC_TLS).call(new CatalogRequest.Caches());
             assertThat(peer.isCutOff()).isTrue();
         }
         assertThatThrownBy(() -> RawPeer.greeted(plainMember, issuedTo("app")).close())
@@ -168,7 +174,7 @@ class BadInputIT extends BadInputFixture {
         byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
         request[request.length - 1] = 99;
         byte[] command =
-                RawPeer.bytes(RequestCodec.encode("concord", append(1, new ClientId(1, 1), new Command.Tick())));
+                RawPeer.bytes(RequestCodec.encode("concord", append(1, new ClientId(1, 1), new ControlCommand.Tick())));
         command[command.length - 1] = 98;
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             Response.Failed refused = peer.frame(Link.Kind.CALL, request).refusal();
@@ -208,7 +214,7 @@ class BadInputIT extends BadInputFixture {
     @Test
     @DisplayName("an older release")
     void olderRelease() throws Exception {
-        byte[] retired = RawPeer.bytes(RequestCodec.encode("concord", new Request.Status()));
+        byte[] retired = RawPeer.bytes(RequestCodec.encode("concord", new StatusRequest.Status()));
         retired[retired.length - 1] = 6; // the status request of 0.1.0
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             for (byte[] request : List.of(retired, withoutEnvelope(new Request.Fence()))) {
@@ -224,9 +230,9 @@ class BadInputIT extends BadInputFixture {
     void requestsWithoutAnEnvelope() throws Exception {
         for (Request request : List.of(
                 new Request.Token("0123456789abcdef"),
-                new Request.Introduction("client", "0.7.0", List.of()),
-                new Request.WatchHistory(),
-                new Request.Probe(null))) {
+                new StatusRequest.Introduction("client", "0.7.0", List.of()),
+                new StreamRequest.WatchHistory(),
+                new PeerRequest.Probe(null))) {
             try (RawPeer peer = RawPeer.greeted(plainMember)) {
                 assertThat(peer.frame(Link.Kind.CALL, withoutEnvelope(request))
                                 .read()
@@ -245,7 +251,8 @@ class BadInputIT extends BadInputFixture {
     @DisplayName("another cluster")
     void wrongGroup() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
-            Response.Failed refused = peer.call("other", new Request.Caches()).refusal();
+            Response.Failed refused =
+                    peer.call("other", new CatalogRequest.Caches()).refusal();
             assertThat(refused.reason()).isEqualTo("NO_CLUSTER");
             assertThat(refused.message()).contains("of cluster 'concord', not of 'other'");
             RawPeer.Frame answer = peer.frame(
@@ -281,10 +288,10 @@ class BadInputIT extends BadInputFixture {
                             Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m1", securedMember, 1_000_000))
                     .read();
             assertThat(answer.text()).contains("FORBIDDEN", "is not for the member m1");
-            Response.Failed position = peer.call(new Request.Position("m1")).refusal();
+            Response.Failed position = peer.call(new PeerRequest.Position("m1")).refusal();
             assertThat(position.reason()).isEqualTo("FORBIDDEN");
             ClientId client = registered(peer);
-            Response.Failed lease = peer.call(append(1, client, new Command.RenewLease("x", 1, 3_600_000)))
+            Response.Failed lease = peer.call(append(1, client, new ControlCommand.RenewLease("x", 1, 3_600_000)))
                     .refusal();
             assertThat(lease.message()).contains("CN=app is not a member");
         }
@@ -296,7 +303,8 @@ class BadInputIT extends BadInputFixture {
         try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("boss"))) {
             for (Member twin : List.of(
                     new Member("m1", "127.0.0.1", 1), new Member("m2", securedMember.host(), securedMember.port()))) {
-                Response.Failed refused = peer.call(new Request.AddMember(twin)).refusal();
+                Response.Failed refused =
+                        peer.call(new AdminRequest.AddMember(twin)).refusal();
                 assertThat(refused.message()).contains("there is already a member " + securedMember);
             }
         }
@@ -309,10 +317,10 @@ class BadInputIT extends BadInputFixture {
                 RawPeer app = RawPeer.greeted(securedMember, issuedTo("app"));
                 RawPeer stranger = RawPeer.greeted(securedMember, issuedTo("stranger"))) {
             for (Request request : List.of(
-                    new Request.AddMember(Member.parse("evil=127.0.0.9:1")),
-                    new Request.RemoveMember("m1"),
-                    new Request.Transfer("m1"),
-                    new Request.Snapshot(""))) {
+                    new AdminRequest.AddMember(Member.parse("evil=127.0.0.9:1")),
+                    new AdminRequest.RemoveMember("m1"),
+                    new AdminRequest.Transfer("m1"),
+                    new AdminRequest.Snapshot(""))) {
                 Response.Failed refused = app.call(request).refusal();
                 assertThat(refused.reason()).isEqualTo("FORBIDDEN");
                 assertThat(refused.message()).contains("CN=app lacks role 'admin'");
@@ -322,10 +330,10 @@ class BadInputIT extends BadInputFixture {
                     .response();
             assertThat(shown).isEqualTo(new Response.Done()); // authorization is checked per request
             Response.Failed unknown =
-                    stranger.call(new Request.RemoveMember("m1")).refusal();
+                    stranger.call(new AdminRequest.RemoveMember("m1")).refusal();
             assertThat(unknown.reason()).isEqualTo("UNAUTHENTICATED");
             ClientId client = registered(app);
-            Command create = new Command.CreateCache(CacheDefinition.named("evil\r\nname"));
+            Command create = new ControlCommand.CreateCache(CacheDefinition.named("evil\r\nname"));
             assertThat(app.call(append(1, client, create)).refusal().reason()).isEqualTo("FORBIDDEN");
 
             assertThat(audit.all())
@@ -350,7 +358,7 @@ class BadInputIT extends BadInputFixture {
             assertThat(store.components().replica.problem()).isNull();
             RawPeer idle = RawPeer.greeted(member);
             peers.add(idle);
-            assertThat(idle.call(new Request.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
+            assertThat(idle.call(new CatalogRequest.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
             List<RawPeer> slow = List.of(
                     RawPeer.silent(member),
                     RawPeer.silent(member).write(RawPeer.MAGIC[0]),
@@ -383,7 +391,7 @@ class BadInputIT extends BadInputFixture {
             for (int i = 0; i < 100; i++) {
                 assertThat(isServed(member, peers)).as("one more: %s", i).isFalse();
             }
-            assertThat(idle.call(new Request.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
+            assertThat(idle.call(new CatalogRequest.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
             assertThat(lines.all()).as("one of each kind in ten seconds").hasSizeLessThan(15);
         } finally {
             for (RawPeer peer : peers) {
@@ -397,7 +405,7 @@ class BadInputIT extends BadInputFixture {
         RawPeer peer = null;
         try {
             peer = RawPeer.greeted(member);
-            peer.call(new Request.Caches()).read();
+            peer.call(new CatalogRequest.Caches()).read();
             peers.add(peer);
             return true;
         } catch (EOFException | SocketException e) {

@@ -17,6 +17,7 @@ import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.net.InetAddress;
@@ -132,7 +133,7 @@ class BadStartsIT extends FilesFixture {
         CompletableFuture<MemberStore> start = CompletableFuture.supplyAsync(() -> MemberStore.start(
                 MemberSettings.member(Durability.DISK, directory(), new ClusterSettings(self, members, false))));
         try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
-            Request asked = new Request.Probe(new Request.PeerIdentity(ended, 1, List.of(ended, self)));
+            Request asked = new PeerRequest.Probe(new PeerRequest.PeerIdentity(ended, 1, List.of(ended, self)));
             assertThat(channels.callWhenConnected(self, asked, PATIENCE).get())
                     .isInstanceOf(Response.ProbeResult.class);
         }

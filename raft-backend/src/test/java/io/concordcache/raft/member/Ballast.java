@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.store.CacheStore;
@@ -28,7 +29,7 @@ public final class Ballast implements AutoCloseable {
     /** Returns when the store refuses the smallest new entry. */
     public Ballast(CacheStore store) {
         this.store = store;
-        long id = store.execute(new Command.CreateCache(CacheDefinition.named("ballast")))
+        long id = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("ballast")))
                 .afterVersion();
         caches.add(id);
         for (int size : new int[] {256 << 10, 32 << 10, 4 << 10, 512, 0}) {
@@ -40,7 +41,7 @@ public final class Ballast implements AutoCloseable {
 
     /** Also uses up the reserve, so that no cache can be created. */
     public Ballast withoutReserve() {
-        caches.addAll(untilFull(i -> new Command.CreateCache(CacheDefinition.named("ballast-" + i))));
+        caches.addAll(untilFull(i -> new ControlCommand.CreateCache(CacheDefinition.named("ballast-" + i))));
         return this;
     }
 
@@ -59,7 +60,7 @@ public final class Ballast implements AutoCloseable {
 
     @Override
     public void close() {
-        caches.forEach(id -> store.execute(new Command.DestroyCache(id)));
+        caches.forEach(id -> store.execute(new ControlCommand.DestroyCache(id)));
         caches.clear();
     }
 }

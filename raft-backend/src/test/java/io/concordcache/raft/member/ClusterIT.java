@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -320,7 +320,7 @@ class ClusterIT {
                 long next = log.getNextIndex();
                 field(flushes, "flushed").set(flushes, next - 2);
 
-                var write = leader.submit(new Command.Tick());
+                var write = leader.submit(new ControlCommand.Tick());
                 await().until(() -> leader.stateMachine()
                         .followers()
                         .running()

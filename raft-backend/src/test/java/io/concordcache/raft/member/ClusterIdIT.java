@@ -15,6 +15,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,7 +123,7 @@ class ClusterIdIT {
                                 Response.Failed.class,
                                 failed -> assertThat(failed.message()).contains(id));
                 CompletableFuture<Response> streamed = new CompletableFuture<>();
-                other.stream(m1, new Request.Backup(), streamed::complete, failure -> {})
+                other.stream(m1, new StreamRequest.Backup(), streamed::complete, failure -> {})
                         .request(1);
                 assertThat(streamed).succeedsWithin(PATIENCE).isInstanceOf(Response.Failed.class);
             }

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.Log;
@@ -63,7 +64,7 @@ class DiagnosticsIT {
     }
 
     private static long createCache(CacheStore store) {
-        return store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+        return store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
     }
 

@@ -13,6 +13,7 @@ import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
@@ -49,7 +50,7 @@ class DiscoveryIT {
     /** Probes a member with this subject's certificate, as a member of its cluster that listens on this socket. */
     private void introduce(Member to, ClusterId cluster, String subject, ServerSocket at) throws IOException {
         Member caller = new Member(subject, HOST, at.getLocalPort());
-        Request probe = new Request.Probe(new Request.PeerIdentity(caller, 1, List.of(to, caller)));
+        Request probe = new PeerRequest.Probe(new PeerRequest.PeerIdentity(caller, 1, List.of(to, caller)));
         try (RawPeer peer = RawPeer.greeted(to, issuedTo(subject))) {
             peer.frame(Link.Kind.CALL, RawPeer.bytes(RequestCodec.encode("concord", new Envelope(cluster, ""), probe)));
             assertThat(peer.read().response()).isInstanceOf(Response.ProbeResult.class);

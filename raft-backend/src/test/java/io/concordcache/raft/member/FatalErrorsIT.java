@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -67,7 +67,7 @@ class FatalErrorsIT {
             awaitUnhealthy(store, "concord-timer");
             assertThat(store.admin().status().members().get(0).problem()).contains("concord-timer");
             assertThat(store.metrics().member().serves()).isFalse();
-            assertThat(store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            assertThat(store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                             .held())
                     .isTrue();
         }

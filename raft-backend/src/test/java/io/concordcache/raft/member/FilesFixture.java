@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -106,7 +106,7 @@ abstract class FilesFixture {
             if (files(directory, "snapshot.").size() > 1) {
                 return true;
             }
-            writer.execute(new Command.Tick());
+            writer.execute(new ControlCommand.Tick());
             return false;
         });
     }

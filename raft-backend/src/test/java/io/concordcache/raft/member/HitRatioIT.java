@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
@@ -56,7 +57,7 @@ class HitRatioIT {
     }
 
     private static long create(CacheStore store, String name, int bound) {
-        return store.execute(new Command.CreateCache(new CacheDefinition(
+        return store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                         name, ExpiryRule.ETERNAL, bound, CacheDefinition.UNBOUNDED, new TreeMap<>())))
                 .afterVersion();
     }

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -63,7 +64,7 @@ class LongLogRestartIT {
         SoftAssertions softly = new SoftAssertions();
         try (LocalCluster cluster = LocalCluster.start(3, LongLogRestartIT::withoutSnapshots);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             await().atMost(Duration.ofMinutes(10))
                     .ignoreExceptionsInstanceOf(CompletionException.class)

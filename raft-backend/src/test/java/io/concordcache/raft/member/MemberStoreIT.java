@@ -12,6 +12,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
@@ -292,7 +293,8 @@ class MemberStoreIT extends FilesFixture {
         CacheDefinition bounded = new CacheDefinition(
                 "bounded", CacheDefinition.named("x").expiry(), 100, CacheDefinition.UNBOUNDED, new TreeMap<>());
         try (MemberStore store = MemberStore.start(disk())) {
-            long cacheId = store.execute(new Command.CreateCache(bounded)).afterVersion();
+            long cacheId =
+                    store.execute(new ControlCommand.CreateCache(bounded)).afterVersion();
             fill(store, cacheId, 1000);
             Awaitility.await()
                     .untilAsserted(() -> assertThat(store.size(cacheId)).isBetween(50L, 100L));
@@ -312,7 +314,8 @@ class MemberStoreIT extends FilesFixture {
         CacheDefinition bounded = new CacheDefinition(
                 "bounded", CacheDefinition.named("x").expiry(), 100, CacheDefinition.UNBOUNDED, new TreeMap<>());
         try (MemberStore store = MemberStore.start(disk())) {
-            long cacheId = store.execute(new Command.CreateCache(bounded)).afterVersion();
+            long cacheId =
+                    store.execute(new ControlCommand.CreateCache(bounded)).afterVersion();
             assertThat(store.components().backgroundCommit.metrics().commands())
                     .as("the feature level")
                     .isOne();

@@ -9,13 +9,16 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.DurableSettings;
@@ -60,7 +63,7 @@ class MemoryBudgetIT {
     }
 
     private static long create(CacheStore store, String name, long maxEntries) {
-        return store.execute(new Command.CreateCache(new CacheDefinition(
+        return store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                         name, ExpiryRule.ETERNAL, maxEntries, CacheDefinition.UNBOUNDED, new TreeMap<>())))
                 .afterVersion();
     }
@@ -140,21 +143,22 @@ class MemoryBudgetIT {
                 .ignoreExceptions()
                 .until(() -> store.execute(put(pinned, accepted, 2 * VALUE)).held());
         theFloorsOfBothUnlocksApply(store, pinned);
-        store.execute(new Command.DestroyCache(pinned));
-        store.execute(new Command.DestroyCache(bounded));
+        store.execute(new ControlCommand.DestroyCache(pinned));
+        store.execute(new ControlCommand.DestroyCache(bounded));
     }
 
     private static void anUnlockPassesWithoutItsValue(CacheStore store, long cache) {
         LockId id = new LockId(store.lastStamp(), cache);
         Slot slot = new Slot(cache, key(-1));
-        store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
+        store.execute(new SoftLockCommand.SoftLock(id, 60_000, List.of(slot), List.of()));
         PrefixLock prefix = new PrefixLock(cache, key(-2), Long.MAX_VALUE, List.of(key(-2)));
-        assertThat(store.execute(new Command.SoftLock(id, 60_000, List.of(), List.of(), List.of(prefix), List.of()))
+        assertThat(store.execute(new SoftLockCommand.SoftLock(
+                                id, 60_000, List.of(), List.of(), List.of(prefix), List.of()))
                         .held())
                 .isTrue();
-        Command.Fill fill = new Command.Fill(slot, Bytes.wrap(new byte[2 * VALUE]));
-        List<Command.VersionFloor> floors = List.of(new Command.VersionFloor(slot, 5, 60_000));
-        assertThat(store.execute(new Command.SoftUnlock(id, List.of(fill), List.of(), floors))
+        SoftLockCommand.Fill fill = new SoftLockCommand.Fill(slot, Bytes.wrap(new byte[2 * VALUE]));
+        List<SoftLockCommand.VersionFloor> floors = List.of(new SoftLockCommand.VersionFloor(slot, 5, 60_000));
+        assertThat(store.execute(new SoftLockCommand.SoftUnlock(id, List.of(fill), List.of(), floors))
                         .held())
                 .isTrue();
         assertThat(store.get(cache, key(-1), ReadLevel.LINEARIZABLE)).isNull();
@@ -163,16 +167,17 @@ class MemoryBudgetIT {
     private static void anUnlockPassesWithTooManyFloors(CacheStore store, long cache) {
         LockId id = new LockId(store.lastStamp(), cache);
         Slot slot = new Slot(cache, key(-3));
-        store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
-        List<Command.VersionFloor> floors = Collections.nCopies(500_000, new Command.VersionFloor(slot, 5, 60_000));
-        assertThat(store.execute(new Command.SoftUnlock(id, List.of(), List.of(), floors))
+        store.execute(new SoftLockCommand.SoftLock(id, 60_000, List.of(slot), List.of()));
+        List<SoftLockCommand.VersionFloor> floors =
+                Collections.nCopies(500_000, new SoftLockCommand.VersionFloor(slot, 5, 60_000));
+        assertThat(store.execute(new SoftLockCommand.SoftUnlock(id, List.of(), List.of(), floors))
                         .held())
                 .isTrue();
     }
 
     private static void theFloorsOfBothUnlocksApply(CacheStore store, long cache) {
         for (Bytes key : List.of(key(-1), key(-3))) {
-            Command stale = new Command.PutFromLoad(new Slot(cache, key), store.lastStamp() + 1, Bytes.EMPTY, 4);
+            Command stale = new LoadCommand.PutFromLoad(new Slot(cache, key), store.lastStamp() + 1, Bytes.EMPTY, 4);
             assertThat(store.execute(stale).status()).isEqualTo(Outcome.Status.FAILED);
         }
     }
@@ -247,7 +252,7 @@ class MemoryBudgetIT {
 
             assertRefused(() -> client.execute(put(cache, -1, 2 * VALUE)));
             assertThat(client.size(cache)).isEqualTo(accepted);
-            client.execute(new Command.DestroyCache(cache));
+            client.execute(new ControlCommand.DestroyCache(cache));
             assertThat(client.execute(put(create(client, "next", 10), 0, VALUE)).held())
                     .isTrue();
         }
@@ -286,7 +291,7 @@ class MemoryBudgetIT {
             long other = create(store, "other", CacheDefinition.UNBOUNDED);
             store.execute(put(other, 1, 300_000));
             fill(store, cache);
-            store.execute(new Command.DestroyCache(other));
+            store.execute(new ControlCommand.DestroyCache(other));
 
             assertRefused(() -> store.executeAll(putAll(cache, 10_000, 40)));
             assertThat(store.components().replica.state().transferBytes()).isPositive();
@@ -341,7 +346,7 @@ class MemoryBudgetIT {
             CompletableFuture.allOf(IntStream.range(0, 5_000)
                             .mapToObj(i -> Bytes.wrap(
                                     ByteBuffer.allocate(1000).putInt(i).array()))
-                            .map(key -> store.submit(new Command.Invalidate(new Slot(region, key))))
+                            .map(key -> store.submit(new LoadCommand.Invalidate(new Slot(region, key))))
                             .toArray(CompletableFuture[]::new))
                     .join();
             await().atMost(PATIENCE)

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -42,7 +43,7 @@ class MemoryStatusIT {
     }
 
     private static long create(CacheStore store, String name, long maxEntries) {
-        return store.execute(new Command.CreateCache(new CacheDefinition(
+        return store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                         name, ExpiryRule.ETERNAL, maxEntries, CacheDefinition.UNBOUNDED, new TreeMap<>())))
                 .afterVersion();
     }

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.Log;
@@ -63,7 +64,7 @@ class OutageIT {
                         3, settings -> RecordCopier.with(settings, Map.of("operationTimeout", TIMEOUT)));
                 ClientStore client = client("concord", cluster.members(), TIMEOUT, false)) {
             MemberStore member = cluster.store("m1");
-            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             client.execute(put(cache));
             assertThat(member.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
@@ -102,7 +103,7 @@ class OutageIT {
     void aListenerBacksOffFromAMemberThatStartsWithoutAQuorum() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = client("concord", cluster.members(), Duration.ofSeconds(5), false)) {
-            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             List<Object> changes = new CopyOnWriteArrayList<>();
             var unused = client.subscribe(cache, changes::add);

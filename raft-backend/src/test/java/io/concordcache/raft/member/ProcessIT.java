@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.settings.Durability;
@@ -39,7 +40,7 @@ class ProcessIT {
     static final class Writer {
         public static void main(String[] args) {
             MemberStore store = MemberStore.start(DurableSettings.of(Durability.valueOf(args[0]), Path.of(args[1])));
-            long cacheId = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+            long cacheId = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                     .afterVersion();
             for (int i = 0; ; i++) {
                 store.execute(new Command.Write(
@@ -53,7 +54,7 @@ class ProcessIT {
     static final class UnclosedStoreMain {
         public static void main(String[] args) {
             MemberStore store = MemberStore.start(MemberSettings.memory());
-            var unused = store.execute(new Command.CreateCache(CacheDefinition.named("c")));
+            var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")));
             System.out.println(store.components().directory.path());
         }
     }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -34,7 +36,7 @@ class ProvisionalLevelIT {
     private void fenceUntilDone(ClientStore client, long cache) {
         while (!isDone.get()) {
             try {
-                var unused = client.execute(new Command.FenceLoads(cache));
+                var unused = client.execute(new LoadCommand.FenceLoads(cache));
             } catch (RequestRejectedException e) {
                 rejections.add(e.getMessage());
             } catch (StoreException e) {
@@ -49,7 +51,7 @@ class ProvisionalLevelIT {
         MemberSettings settings = MemberSettings.memory().with(new ClusterSettings(members.get(0), members, false));
         MemberStore server = MemberStore.start(settings);
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", members))) {
-            Command create = new Command.CreateCache(CacheDefinition.named("orders"));
+            Command create = new ControlCommand.CreateCache(CacheDefinition.named("orders"));
             long cache = client.execute(create).afterVersion();
             Thread fencing = new Thread(() -> fenceUntilDone(client, cache));
             fencing.start();

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.settings.ClientSettings;
@@ -36,7 +37,7 @@ class ReadinessIT {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
             MemberStore follower = cluster.follower();
-            long cache = leader.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+            long cache = leader.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             await().atMost(PATIENCE).until(() -> Health.of(follower).healthy());
             var unused = follower.subscribe(cache, change -> {

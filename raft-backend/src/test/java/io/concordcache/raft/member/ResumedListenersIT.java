@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -99,7 +100,7 @@ class ResumedListenersIT {
     }
 
     private static long create(String name) {
-        return client.execute(new Command.CreateCache(CacheDefinition.named(name)))
+        return client.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                 .afterVersion();
     }
 

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -24,7 +25,7 @@ public final class TextCache {
 
     /** Creates the cache, and returns its id. */
     public static long create(CacheStore store) {
-        return store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+        return store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
     }
 

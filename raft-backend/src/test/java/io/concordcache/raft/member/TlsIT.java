@@ -12,6 +12,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.link.Link;
@@ -99,7 +100,7 @@ class TlsIT {
     private static void serves(CacheStore store) {
         CacheInfo info = store.cache("tls");
         long cache = info == null
-                ? store.execute(new Command.CreateCache(CacheDefinition.named("tls")))
+                ? store.execute(new ControlCommand.CreateCache(CacheDefinition.named("tls")))
                         .afterVersion()
                 : info.id();
         Bytes key = bytes("key");

@@ -1,7 +1,7 @@
 package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,7 +74,7 @@ final class SimulatedNetwork {
     private ProbeResult answer(SimulatedMember peer, SimulatedMember caller, boolean mayBeLate) {
         if (rules.hearsIntroductions()) {
             peer.introductions.recordProbe(
-                    new Request.PeerIdentity(caller.self(), caller.directory.number, caller.policy.list()),
+                    new PeerRequest.PeerIdentity(caller.self(), caller.directory.number, caller.policy.list()),
                     caller.directory.clusterId,
                     peer.directory.clusterId,
                     now);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardState;
@@ -230,7 +231,7 @@ public final class LocalShards implements AutoCloseable {
     }
 
     public void tick() {
-        shards.values().forEach(shard -> shard.store.execute(new Command.Tick()));
+        shards.values().forEach(shard -> shard.store.execute(new ControlCommand.Tick()));
     }
 
     /** Runs rounds until one makes no progress, and returns its problem. */

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -47,8 +48,8 @@ class RebalanceUnderLoadIT {
         try (ShardedCluster cluster = ShardedCluster.start("b")) {
             RoutingStore writer = cluster.connect();
             RoutingStore other = cluster.connect();
-            long id = writer.execute(
-                            new Command.CreateCache(CacheDefinition.named("big").withPartitioned(true)))
+            long id = writer.execute(new ControlCommand.CreateCache(
+                            CacheDefinition.named("big").withPartitioned(true)))
                     .afterVersion();
             assertEquals(id, other.cache("big").id());
             Map<Bytes, Long> heard = new ConcurrentHashMap<>();

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -349,7 +350,8 @@ class RoutingStoreTest {
         RoutingStore fresh =
                 shards.connectSlowly(() -> shards.shard("home").store.cache(TestCache.NAME) == null);
 
-        fresh.execute(new Command.DestroyCache(fresh.cache(TestCache.NAME).id()));
+        fresh.execute(
+                new ControlCommand.DestroyCache(fresh.cache(TestCache.NAME).id()));
 
         assertThat(shards.shard("b").store.shardState().partitions()).isEmpty();
         assertRejected(() -> cache.get(key), Reason.NO_SUCH_CACHE, "");
@@ -360,7 +362,9 @@ class RoutingStoreTest {
     void aShardThatMissedTheDestructionIsCleanedUp() {
         shards.add("b");
         shards.shard("b").isDown = true;
-        assertThat(cache.store().execute(new Command.DestroyCache(cache.id())).held())
+        assertThat(cache.store()
+                        .execute(new ControlCommand.DestroyCache(cache.id()))
+                        .held())
                 .isTrue();
         shards.shard("b").isDown = false;
         shards.rebalance();
@@ -449,7 +453,7 @@ class RoutingStoreTest {
         ShardAdmin admin = shards.admin();
         shards.add("b");
         shards.start("used");
-        shards.shard("used").store.execute(new Command.CreateCache(CacheDefinition.named("own")));
+        shards.shard("used").store.execute(new ControlCommand.CreateCache(CacheDefinition.named("own")));
         shards.start("foreign");
         shards.shard("foreign").store.execute(new Command.Sharding(new ShardCommand.Fence(99, 2, 1)));
         shards.start("down");

@@ -14,9 +14,11 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.core.WriteCheck;
 import io.concordcache.raft.log.LogLines;
@@ -133,7 +135,7 @@ class ShardFaultsIT {
                         () -> direct.keys(cache.id(), ReadLevel.LINEARIZABLE),
                         () -> direct.execute(cache.put(key(0), Condition.ANY)),
                         () -> direct.execute(new Command.LockKey(cache.id(), key(0), 1)),
-                        () -> direct.execute(new Command.SoftLock(
+                        () -> direct.execute(new SoftLockCommand.SoftLock(
                                 new LockId(1, 1), 1, List.of(), List.of(), List.of(), List.of(check))),
                         () -> direct.execute(new Command.Clear(cache.id())));
                 assertThat(calls).allSatisfy(call -> assertRejected(call, Reason.PARTITIONED, "'big' is partitioned"));
@@ -173,7 +175,7 @@ class ShardFaultsIT {
                     new CacheDefinition(old.name(), old.expiry(), 100, old.maxBytes(), old.attributes());
             cluster.add("c");
             cluster.awaitBalanced();
-            cache.store().execute(new Command.CreateCache(Amendment.next(now, smaller, old, "a test")));
+            cache.store().execute(new ControlCommand.CreateCache(Amendment.next(now, smaller, old, "a test")));
             await().untilAsserted(
                             () -> assertThat(cache.store().size(cache.id())).isBetween(50L, 100L));
         }

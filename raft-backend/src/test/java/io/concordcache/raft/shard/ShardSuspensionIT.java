@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
@@ -42,8 +43,8 @@ class ShardSuspensionIT {
     void onlyARestartOfAllMembersSuspends() throws IOException {
         try (LocalCluster group = LocalCluster.start(3)) {
             MemberStore first = group.store("m1");
-            long partition = Partition.idOf(first.execute(
-                            new Command.CreateCache(CacheDefinition.named("c").withPartitioned(true)))
+            long partition = Partition.idOf(first.execute(new ControlCommand.CreateCache(
+                            CacheDefinition.named("c").withPartitioned(true)))
                     .afterVersion());
             ShardRegistry registry = ShardRegistry.NONE.withGroups(Map.of(Topology.HOME, ShardGroup.UNKNOWN));
             first.execute(new Command.Sharding(new RecoveryStep.Enroll(0, Topology.INITIAL, registry)));

@@ -6,11 +6,13 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ class SoftLockedSlotsTest {
     private final LocalShards shards = new LocalShards();
     private final RoutingStore client = shards.connect();
     private final long cache = client.execute(
-                    new Command.CreateCache(CacheDefinition.named("c").withPartitioned(true)))
+                    new ControlCommand.CreateCache(CacheDefinition.named("c").withPartitioned(true)))
             .afterVersion();
 
     @AfterEach
@@ -52,7 +54,7 @@ class SoftLockedSlotsTest {
     }
 
     private void unlock(boolean isWhole) {
-        client.execute(new Command.EndUpdate(
+        client.execute(new SoftLockCommand.EndUpdate(
                 cache,
                 LOCK,
                 isWhole,
@@ -64,7 +66,7 @@ class SoftLockedSlotsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lockedSlotsMoveOnlyAfterTheGracePeriod(boolean isWhole) {
-        client.execute(new Command.BeginUpdate(cache, LOCK, TTL, isWhole, KEYS));
+        client.execute(new SoftLockCommand.BeginUpdate(cache, LOCK, TTL, isWhole, KEYS));
         shards.add("b");
         for (int period = 0; period < 2; period++) {
             assertThat(shards.rebalance()).contains("soft lock");
@@ -83,7 +85,7 @@ class SoftLockedSlotsTest {
         List<CompletableFuture<List<Outcome>>> locking = new ArrayList<>();
         shards.beforeStep(step -> {
             if (step instanceof ShardCommand.Release && locking.isEmpty()) {
-                locking.add(client.submit(new Command.BeginUpdate(cache, LOCK, TTL, isWhole, KEYS)));
+                locking.add(client.submit(new SoftLockCommand.BeginUpdate(cache, LOCK, TTL, isWhole, KEYS)));
             }
         });
         shards.add("b");

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
@@ -38,7 +39,7 @@ record TestCache(RoutingStore store, long id) {
                 new CacheDefinition(NAME, ExpiryRule.ETERNAL, maxEntries, CacheDefinition.UNBOUNDED, new TreeMap<>());
         return new TestCache(
                 store,
-                store.execute(new Command.CreateCache(definition.withPartitioned(true)))
+                store.execute(new ControlCommand.CreateCache(definition.withPartitioned(true)))
                         .afterVersion());
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardGroup;
@@ -146,7 +147,7 @@ class UnservedShardsTest {
 
     @Test
     void healthTellsAnUnreachableShardFromSlotsWithoutOwner() {
-        shards.shard("b").store.execute(new Command.DestroyCache(Partition.idOf(cache.id())));
+        shards.shard("b").store.execute(new ControlCommand.DestroyCache(Partition.idOf(cache.id())));
         assertHealth(Status.UP, Status.INCOMPLETE);
 
         shards.shard("b").isDown = true;

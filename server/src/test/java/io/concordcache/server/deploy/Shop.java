@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -52,7 +53,7 @@ final class Shop {
 
     private Shop(CacheStore store, CacheDefinition definition) {
         this.store = store;
-        Outcome created = store.execute(new Command.CreateCache(definition));
+        Outcome created = store.execute(new ControlCommand.CreateCache(definition));
         this.cache = created.afterVersion();
     }
 

@@ -2,7 +2,7 @@ package io.concordcache.server.runbook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -78,7 +78,7 @@ class ShardMovesIT extends ClusterFixture {
                 ClientSettings.of(MemberSettings.DEFAULT_CLUSTER_NAME, List.of(Member.parse(home.address())));
         try (RoutingStore client = ShardClients.connect(settings);
                 RoutingStore other = ShardClients.connect(settings)) {
-            client.execute(new Command.DestroyCache(client.cache("full").id())); // its moves would add hits
+            client.execute(new ControlCommand.DestroyCache(client.cache("full").id())); // its moves would add hits
             MoveHitRatio ratio = new MoveHitRatio(client);
             concord(home, "shards add e " + servers.get(4).address() + " --no-wait")
                     .exitedWith(0);

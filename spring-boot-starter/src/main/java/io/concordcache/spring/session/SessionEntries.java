@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -139,7 +140,7 @@ final class SessionEntries implements AutoCloseable {
         if (now != null) {
             return now;
         }
-        var unused = store().execute(new Command.CreateCache(CacheDefinition.named(settings.cache())));
+        var unused = store().execute(new ControlCommand.CreateCache(CacheDefinition.named(settings.cache())));
         return lookUp();
     }
 

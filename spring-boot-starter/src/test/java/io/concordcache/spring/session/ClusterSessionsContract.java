@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.CacheStore;
@@ -52,7 +52,7 @@ abstract class ClusterSessionsContract extends SessionRepositoryContract {
     @Override
     void cleanUp() {
         store().caches().forEach(cache -> {
-            var unused = store().execute(new Command.DestroyCache(cache.id()));
+            var unused = store().execute(new ControlCommand.DestroyCache(cache.id()));
         });
     }
 

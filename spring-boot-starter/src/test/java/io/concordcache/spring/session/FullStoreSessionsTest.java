@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
@@ -40,7 +40,7 @@ class FullStoreSessionsTest {
                 assertANewSessionFails(sessions);
                 atStart.close();
                 // As an application gets it that creates the cache by name.
-                store.execute(new Command.CreateCache(new CacheDefinition(
+                store.execute(new ControlCommand.CreateCache(new CacheDefinition(
                         SessionSettings.DEFAULT_CACHE, ExpiryRule.ETERNAL, 10_000, 64 << 20, new TreeMap<>())));
                 existingSessionsGoOn(store, sessions);
             }

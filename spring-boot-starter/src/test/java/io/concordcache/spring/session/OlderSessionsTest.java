@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.backup.Backup;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.FilterMode;
 import java.net.URISyntaxException;
@@ -101,7 +101,7 @@ class OlderSessionsTest {
 
     @Test
     void aNamespaceKeepsItsSessionsAndApplications() throws URISyntaxException {
-        store.execute(new Command.DestroyCache(
+        store.execute(new ControlCommand.DestroyCache(
                 store.cache(SessionSettings.DEFAULT_CACHE).id()));
         restore("/older/sessions-e16e0ba6.backup");
         MockEnvironment environment = new MockEnvironment();

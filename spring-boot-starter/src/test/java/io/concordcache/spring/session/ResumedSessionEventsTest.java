@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.InterruptibleServer;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.CacheStore;
@@ -47,7 +47,7 @@ class ResumedSessionEventsTest {
                         .untilAsserted(() -> assertThat(heard).isEqualTo(expected));
                 assertThat(EventGaps.of(client).sum()).isZero();
 
-                server.execute(new Command.DestroyCache(
+                server.execute(new ControlCommand.DestroyCache(
                         server.cache(SessionSettings.DEFAULT_CACHE).id()));
                 LocalCluster.awaitEndOfOutage(client);
                 own.save(own.createSession());

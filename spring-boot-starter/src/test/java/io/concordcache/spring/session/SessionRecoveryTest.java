@@ -9,7 +9,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
@@ -122,8 +122,8 @@ class SessionRecoveryTest {
     }
 
     private static void destroy(CacheStore store) {
-        var unused = store.execute(
-                new Command.DestroyCache(requireNonNull(store.cache(CACHE)).id()));
+        var unused = store.execute(new ControlCommand.DestroyCache(
+                requireNonNull(store.cache(CACHE)).id()));
     }
 
     private void assertSurvivesDestroyAndRestore(ApplicationContext context, CacheStore store) {

@@ -3,7 +3,7 @@ package io.concordcache.spring.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -509,7 +509,7 @@ abstract class SessionRepositoryContract {
         ConcordSession session = saved();
         long id = Objects.requireNonNull(store().cache(SessionSettings.DEFAULT_CACHE))
                 .id();
-        var unused = store().execute(new Command.DestroyCache(id));
+        var unused = store().execute(new ControlCommand.DestroyCache(id));
         assertThat(repository.findById(session.getId())).isNull();
         assertThat(found(saved("a", "1")).<String>getAttribute("a")).isEqualTo("1");
     }

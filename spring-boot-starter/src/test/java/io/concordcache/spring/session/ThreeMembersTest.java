@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.CacheStore;
@@ -156,7 +156,7 @@ class ThreeMembersTest {
         CacheStore store = MEMBERS.get(0).store();
         long id = Objects.requireNonNull(store.cache(SessionSettings.DEFAULT_CACHE))
                 .id();
-        var unused = store.execute(new Command.DestroyCache(id));
+        var unused = store.execute(new ControlCommand.DestroyCache(id));
         Set<String> ids = ConcurrentHashMap.newKeySet();
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             ConcordSession session = INSTANCES.get(0).createSession();

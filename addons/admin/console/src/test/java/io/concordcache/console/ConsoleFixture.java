@@ -12,6 +12,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
@@ -64,7 +65,7 @@ abstract class ConsoleFixture extends BrowserFixture {
 
     static long cache(String name, long entries) {
         MemberStore store = cluster.store("a");
-        long id = store.execute(new Command.CreateCache(CacheText.definition(name, 100_000L, null, null)))
+        long id = store.execute(new ControlCommand.CreateCache(CacheText.definition(name, 100_000L, null, null)))
                 .afterVersion();
         var cleared = store.execute(new Command.Clear(id));
         assertThat(cleared.held()).isTrue();

@@ -6,7 +6,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.Member;
 import java.net.InetSocketAddress;
@@ -65,7 +65,7 @@ class OutageIT extends BrowserFixture {
     void noErrorOutlastsARestartOfAllServers() throws Exception {
         List<Member> all = LocalCluster.freeMembers("a", "b", "c");
         try (LocalCluster own = LocalCluster.start(all)) {
-            var unused = own.store("a").execute(new Command.CreateCache(CacheDefinition.named("orders")));
+            var unused = own.store("a").execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             InetSocketAddress address;
             try (AdminServer port = AdminServer.start(own.store("a"), AdminSettings.of(anyPort(), null, access))) {
                 address = port.address();

@@ -8,7 +8,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheUse;
@@ -141,7 +141,7 @@ class RegionsIT extends ConsoleFixture {
 
     private static void useRoles(MemberStore store, RoleUse... roles) {
         for (RoleUse role : roles) {
-            var unused = store.execute(new Command.CreateCache(CacheDefinition.named(role.cacheName())));
+            var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(role.cacheName())));
             RegionUse use = new RegionUse(role.hits(), 0, role.totalMisses(), 0, 0);
             store.countUse(role.cacheName(), () -> new CacheUse(use)).close();
             RoleUses.of(store).add(() -> List.of(role)).close();

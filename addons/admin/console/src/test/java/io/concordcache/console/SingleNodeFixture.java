@@ -9,6 +9,7 @@ import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -50,7 +51,8 @@ abstract class SingleNodeFixture extends BrowserFixture {
 
     /** Creates a cache with a TTL of an hour, whose keys are {@code k000}, {@code k001} and so on. */
     void createCache(String name, int entries) {
-        long id = store.execute(new Command.CreateCache(CacheText.definition(name, 1000L, null, Duration.ofHours(1))))
+        long id = store.execute(
+                        new ControlCommand.CreateCache(CacheText.definition(name, 1000L, null, Duration.ofHours(1))))
                 .afterVersion();
         List<Command.Write> writes = IntStream.range(0, entries)
                 .mapToObj(i -> write(id, "k%03d".formatted(i), name + " " + i, Expiry.BY_RULE))
@@ -61,7 +63,7 @@ abstract class SingleNodeFixture extends BrowserFixture {
     }
 
     void destroyCache(String name) {
-        var unused = store.execute(new Command.DestroyCache(id(name)));
+        var unused = store.execute(new ControlCommand.DestroyCache(id(name)));
     }
 
     long id(String cache) {

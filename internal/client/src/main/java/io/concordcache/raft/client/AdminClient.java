@@ -11,7 +11,8 @@ import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +84,12 @@ public final class AdminClient implements AutoCloseable {
 
     /** Describes what {@link ClusterAdmin#recover} would do, or throws its refusal. */
     public String previewRecovery() {
-        return admin.preview(new Request.PreviewRecovery());
+        return admin.preview(new AdminRequest.PreviewRecovery());
     }
 
     /** Describes what {@link ClusterAdmin#removeMember} would do, or throws its refusal. */
     public String previewRemoval(String id) {
-        return admin.preview(new Request.PreviewRemoval(id));
+        return admin.preview(new AdminRequest.PreviewRemoval(id));
     }
 
     /** Returns the cluster administration, as seen from that server. */
@@ -98,7 +99,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns the shard state of that server's Raft group. Needs a quorum. */
     public ShardState shardState() {
-        return RemoteShardReader.asShard(server.send(new Request.Shard(), operationTimeout))
+        return RemoteShardReader.asShard(server.send(new CatalogRequest.Shard(), operationTimeout))
                 .state();
     }
 

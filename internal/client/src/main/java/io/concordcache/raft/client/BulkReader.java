@@ -8,8 +8,8 @@ import io.concordcache.raft.link.ResponseStream;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class BulkReader {
     }
 
     /** @param checkAvailable throws if the wait should end early */
-    Iterator<Bytes> keys(Request.Keys request, Runnable checkAvailable) {
+    Iterator<Bytes> keys(StreamRequest.Keys request, Runnable checkAvailable) {
         Response all = servers.withFailover(
                 operationTimeout,
                 ServerPool.attemptTimeout(operationTimeout),
@@ -57,7 +57,7 @@ final class BulkReader {
     }
 
     /** Returns all keys or the member's failure. The timeout applies to each message, so it does not limit the size of a cache. */
-    private Response keysFrom(Member asked, Request.Keys request, Duration timeout, Runnable checkAvailable)
+    private Response keysFrom(Member asked, StreamRequest.Keys request, Duration timeout, Runnable checkAvailable)
             throws ExecutionException, TimeoutException, InterruptedException {
         List<Bytes> all = new ArrayList<>();
         AtomicLong deadline = new AtomicLong(System.nanoTime() + timeout.toNanos());
@@ -115,7 +115,10 @@ final class BulkReader {
         // Holds responses, and finally an Optional of the failure.
         BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
         try (ResponseStream stream = channels.stream(
-                asked, new Request.Backup(), answers::add, failure -> answers.add(Optional.ofNullable(failure)))) {
+                asked,
+                new StreamRequest.Backup(),
+                answers::add,
+                failure -> answers.add(Optional.ofNullable(failure)))) {
             stream.request(AHEAD);
             Object answer = next(answers, COPY_SECONDS, asked);
             while (answer instanceof Response response) {

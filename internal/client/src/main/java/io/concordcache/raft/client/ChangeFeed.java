@@ -16,9 +16,9 @@ import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.wire.ChangeCursor;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -197,7 +197,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         long streamId = ThreadLocalRandom.current().nextLong();
         stream = context.channels.subscribe(
                 asked,
-                isResumable ? new Request.Resume(cacheId, cursor) : new Request.Subscribe(cacheId),
+                isResumable ? new StreamRequest.Resume(cacheId, cursor) : new StreamRequest.Subscribe(cacheId),
                 needsValues,
                 new StreamFilter(streamId, kinds, countsEvictions),
                 response -> received(streamId, response),
@@ -245,7 +245,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(reportsUntilNanos - System.nanoTime()));
         if (from != null && (index > delivered.get() || millis > 0)) {
             reportsUpTo = index;
-            from.stream.requestProgress(new Request.Progress(from.streamId, index, millis));
+            from.stream.requestProgress(new StreamRequest.Progress(from.streamId, index, millis));
         }
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.store.Answers;
@@ -181,7 +182,7 @@ final class ChangeFeeds {
 
         private void add(Command command) {
             any |= command instanceof Command.Part; // a chunk does not reveal which cache it belongs to
-            isBarrier |= command instanceof Command.Tick;
+            isBarrier |= command instanceof ControlCommand.Tick;
             command.touches(this);
         }
 

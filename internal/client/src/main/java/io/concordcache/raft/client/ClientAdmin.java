@@ -13,8 +13,10 @@ import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +49,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public ClusterStatus status(Duration timeout) {
-        if (servers.send(new Request.Status(), timeout) instanceof Response.Status status) {
+        if (servers.send(new StatusRequest.Status(), timeout) instanceof Response.Status status) {
             return status.status();
         }
         throw new StoreUnavailableException("a member sent an unexpected response");
@@ -56,7 +58,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
     @Override
     public Map<String, String> releases(List<String> ids) {
         try {
-            return servers.send(new Request.Releases(ids), operationTimeout) instanceof Response.Releases known
+            return servers.send(new StatusRequest.Releases(ids), operationTimeout) instanceof Response.Releases known
                     ? known.versions()
                     : Map.of();
         } catch (StoreException e) {
@@ -67,7 +69,8 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
     @Override
     public Map<String, MemberDiagnostics> diagnostics(List<String> ids) {
         try {
-            return servers.send(new Request.Diagnostics(ids), operationTimeout) instanceof Response.Diagnostics known
+            return servers.send(new StatusRequest.Diagnostics(ids), operationTimeout)
+                            instanceof Response.Diagnostics known
                     ? known.members()
                     : Map.of();
         } catch (StoreException e) {
@@ -77,13 +80,13 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public void addMember(Member member) {
-        change(new Request.AddMember(member));
+        change(new AdminRequest.AddMember(member));
         servers.refresh(operationTimeout);
     }
 
     @Override
     public void removeMember(String id) {
-        change(new Request.RemoveMember(id));
+        change(new AdminRequest.RemoveMember(id));
         servers.refresh(operationTimeout);
     }
 
@@ -91,7 +94,7 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
     @Override
     public void recover() {
         try {
-            change(new Request.Recover());
+            change(new AdminRequest.Recover());
         } catch (OutcomeUnknownException e) {
             awaitLeader(e);
         }
@@ -116,22 +119,22 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public void finalizeUpgrade() {
-        change(new Request.RaiseLevel(FeatureLevel.LATEST));
+        change(new AdminRequest.RaiseLevel(FeatureLevel.LATEST));
         servers.refresh(operationTimeout);
     }
 
     @Override
     public void transferLeadership(@Nullable String id) {
-        change(new Request.Transfer(id == null ? "" : id));
+        change(new AdminRequest.Transfer(id == null ? "" : id));
     }
 
     @Override
     public void snapshot(@Nullable String id) {
-        change(new Request.Snapshot(id == null ? "" : id));
+        change(new AdminRequest.Snapshot(id == null ? "" : id));
     }
 
     List<String> changeShards(ShardChange change) {
-        return change(new Request.ChangeShards(change)) instanceof Response.ShardEffects checked
+        return change(new AdminRequest.ChangeShards(change)) instanceof Response.ShardEffects checked
                 ? checked.effects()
                 : List.of();
     }

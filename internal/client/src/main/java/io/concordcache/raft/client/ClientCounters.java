@@ -1,7 +1,10 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.store.ReadCounts;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,12 +38,12 @@ public final class ClientCounters {
     private final Map<Class<?>, LongAdder> requests = new ConcurrentHashMap<>();
 
     void sent(Request request) {
-        if (request instanceof Request.CachesProbe || request instanceof Request.SomeCachesProbe) {
+        if (request instanceof CatalogRequest.CachesProbe || request instanceof CatalogRequest.SomeCachesProbe) {
             return;
         }
-        if (!(request instanceof Request.Caches
-                || request instanceof Request.SomeCaches
-                || request instanceof Request.Progress)) {
+        if (!(request instanceof CatalogRequest.Caches
+                || request instanceof CatalogRequest.SomeCaches
+                || request instanceof StreamRequest.Progress)) {
             idleIntervals.setRelease(0);
         }
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();
@@ -68,7 +71,7 @@ public final class ClientCounters {
         hitCounters.forEach(this::collect);
         Map<Long, ReadCounts> taken = new HashMap<>();
         unreported.entrySet().stream()
-                .limit(Request.UsageReport.MAX_ITEMS)
+                .limit(StatusRequest.UsageReport.MAX_ITEMS)
                 .forEach(each -> taken.put(each.getKey(), each.getValue()));
         unreported.keySet().removeAll(taken.keySet());
         return taken;

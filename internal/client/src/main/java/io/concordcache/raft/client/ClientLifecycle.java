@@ -8,7 +8,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +106,7 @@ final class ClientLifecycle {
 
     private void introduce() {
         components.channels.introduce(
-                new Request.Introduction(name, ConcordRelease.VERSION, components.instruments.certificates()));
+                new StatusRequest.Introduction(name, ConcordRelease.VERSION, components.instruments.certificates()));
     }
 
     void preferLeader() {

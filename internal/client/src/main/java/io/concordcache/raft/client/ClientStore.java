@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -29,6 +30,7 @@ import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -135,7 +137,7 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     }
 
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
         return components.writes.submitAll(loads);
     }
 
@@ -198,7 +200,7 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
                 level,
                 operationTimeout(),
                 (left, check) ->
-                        components.bulkReads.keys(new Request.Keys(cacheId, level, reads.minIndex(level)), check),
+                        components.bulkReads.keys(new StreamRequest.Keys(cacheId, level, reads.minIndex(level)), check),
                 keys -> {});
     }
 

@@ -16,6 +16,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,8 +71,8 @@ final class NearCacheReader implements EntryReader {
             ClientCounters counters,
             Duration operationTimeout) {
         AbsenceSampler absenceSampler(long cacheId) {
-            return new AbsenceSampler(
-                    key -> channels.call(servers.current(), new Request.AbsenceCause(cacheId, key), operationTimeout));
+            return new AbsenceSampler(key ->
+                    channels.call(servers.current(), new StatusRequest.AbsenceCause(cacheId, key), operationTimeout));
         }
     }
 

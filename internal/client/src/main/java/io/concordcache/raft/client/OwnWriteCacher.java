@@ -4,9 +4,11 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
@@ -85,14 +87,14 @@ final class OwnWriteCacher {
                 for (int each = 0; each < batch.writes().size(); each++) {
                     admit(values, batch.writes().get(each), i, each);
                 }
-            } else if (command instanceof Command.EndUpdate end) {
+            } else if (command instanceof SoftLockCommand.EndUpdate end) {
                 for (Command.Write write : end.writes()) {
                     admit(values, write, i, 0);
                 }
-            } else if (command instanceof Command.PutFromLoad put) {
+            } else if (command instanceof LoadCommand.PutFromLoad put) {
                 admit(values, put.slot().cacheId(), new Written(put.slot().key(), put.value(), i, 0));
-            } else if (command instanceof Command.SoftUnlock unlock) {
-                for (Command.Fill fill : unlock.fills()) {
+            } else if (command instanceof SoftLockCommand.SoftUnlock unlock) {
+                for (SoftLockCommand.Fill fill : unlock.fills()) {
                     admit(values, fill.slot().cacheId(), new Written(fill.slot().key(), fill.value(), i, 0));
                 }
             }

@@ -7,6 +7,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class RemoteCatalog {
     }
 
     List<CacheInfo> caches() {
-        return inForce(list(new Request.Caches()));
+        return inForce(list(new CatalogRequest.Caches()));
     }
 
     private static List<CacheInfo> inForce(List<Response.SizedCache> caches) {
@@ -49,7 +50,7 @@ final class RemoteCatalog {
     }
 
     List<CacheInfo> caches(Set<String> names) {
-        return inForce(list(new Request.SomeCaches(List.copyOf(names), List.of())));
+        return inForce(list(new CatalogRequest.SomeCaches(List.copyOf(names), List.of())));
     }
 
     @Nullable
@@ -58,7 +59,7 @@ final class RemoteCatalog {
     }
 
     long size(long cacheId) {
-        return list(new Request.SomeCaches(List.of(), List.of(cacheId))).stream()
+        return list(new CatalogRequest.SomeCaches(List.of(), List.of(cacheId))).stream()
                 .mapToLong(Response.SizedCache::size)
                 .findFirst()
                 .orElse(0);
@@ -85,11 +86,11 @@ final class RemoteCatalog {
     }
 
     boolean hasSameCaches(List<CacheInfo> listed) {
-        return isConfirmed(Request.CachesProbe.of(listed));
+        return isConfirmed(CatalogRequest.CachesProbe.of(listed));
     }
 
     boolean hasSameDefinitions(List<CacheInfo> listed) {
-        return isConfirmed(Request.SomeCachesProbe.of(listed));
+        return isConfirmed(CatalogRequest.SomeCachesProbe.of(listed));
     }
 
     /** A listing also tells the end of the log, by which a feed detects that it has stalled. So only passive feeds allow a probe instead. */
@@ -108,7 +109,7 @@ final class RemoteCatalog {
     }
 
     CacheDefinition serverDefinition(String name) {
-        if (servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout)
+        if (servers.read(new CatalogRequest.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout)
                 instanceof Response.ServerDefinition server) {
             return server.definition();
         }

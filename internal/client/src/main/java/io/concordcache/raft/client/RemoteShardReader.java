@@ -5,6 +5,8 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -31,7 +33,7 @@ final class RemoteShardReader {
         long generation = servers.logGeneration();
         long seen = reads.seenIndex();
         Response.Shard shard =
-                asShard(servers.send(new Request.Shard(), timeout, ServerPool.attemptTimeout(timeout), check));
+                asShard(servers.send(new CatalogRequest.Shard(), timeout, ServerPool.attemptTimeout(timeout), check));
         if (shard.index() < seen) {
             servers.log().onRollback(generation);
         }
@@ -54,7 +56,7 @@ final class RemoteShardReader {
 
     @Nullable
     SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
-        Request export = new Request.Export(partitionId, move, after);
+        Request export = new AdminRequest.Export(partitionId, move, after);
         if (servers.read(export, ReadLevel.LINEARIZABLE, operationTimeout) instanceof Response.Exported exported) {
             return exported.chunk();
         }

@@ -2,6 +2,7 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Learns the timestamp of a client's removals, which their outcomes lack, from a {@link Command.Tick} in the same log entry. Otherwise they
+ * Learns the timestamp of a client's removals, which their outcomes lack, from a {@link ControlCommand.Tick} in the same log entry. Otherwise they
  * would seem to overlap its next transaction, whose values would be refused.
  */
 final class RemovalTimestamps {
@@ -24,7 +25,7 @@ final class RemovalTimestamps {
             return send.apply(entry);
         }
         List<Command> commands = new ArrayList<>(entry.commands());
-        commands.add(new Command.Tick());
+        commands.add(new ControlCommand.Tick());
         return send.apply(new LogEntry(
                         entry.leaderMillis(), entry.client(), entry.sequence(), entry.acknowledged(), commands))
                 .thenApply(applied -> {

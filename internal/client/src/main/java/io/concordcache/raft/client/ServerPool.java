@@ -10,8 +10,10 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -124,7 +126,7 @@ final class ServerPool {
 
     /** Fetches the member list, which may include members that are not configured. Blocks. */
     void refresh(Duration timeout) {
-        var unused = send(new Request.Probe(null), timeout);
+        var unused = send(new PeerRequest.Probe(null), timeout);
         var unusedToo = directProbes
                 .copy()
                 .completeOnTimeout(null, DIRECT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
@@ -144,7 +146,7 @@ final class ServerPool {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         directProbes = done;
         CompletableFuture<?>[] probes = advertised.stream()
-                .map(member -> trackProbe(member, channels.call(member, new Request.Probe(null), PROBE_TIMEOUT))
+                .map(member -> trackProbe(member, channels.call(member, new PeerRequest.Probe(null), PROBE_TIMEOUT))
                         .thenRun(() -> {
                             if (!indirect) {
                                 done.complete(null);
@@ -233,7 +235,7 @@ final class ServerPool {
         if (indirect) {
             probeAdvertised();
         } else if (leading != null && isUnreachable(leading)) {
-            var unused = trackProbe(leading, channels.call(leading, new Request.Probe(null), PROBE_TIMEOUT));
+            var unused = trackProbe(leading, channels.call(leading, new PeerRequest.Probe(null), PROBE_TIMEOUT));
         }
         return answered.thenApply(answer -> asked);
     }
@@ -248,16 +250,16 @@ final class ServerPool {
 
     /** Sends a background probe, which belongs to no trace. */
     private CompletableFuture<Response> send(Member member) {
-        return send(member, new Request.Probe(null));
+        return send(member, new PeerRequest.Probe(null));
     }
 
     /** A plain probe follows if the member rejects a report, as for a cache that the client may not read. */
     private CompletableFuture<Response> send(Member member, Request probe) {
         CompletableFuture<Response> answer = channels.callWhenConnected(member, probe, PROBE_TIMEOUT);
-        if (probe instanceof Request.ReportingProbe) {
+        if (probe instanceof StatusRequest.ReportingProbe) {
             answer = answer.thenCompose(response -> response instanceof Response.ProbeResult
                     ? CompletableFuture.completedFuture(response)
-                    : channels.callWhenConnected(member, new Request.Probe(null), PROBE_TIMEOUT));
+                    : channels.callWhenConnected(member, new PeerRequest.Probe(null), PROBE_TIMEOUT));
         }
         return trackProbe(member, answer);
     }

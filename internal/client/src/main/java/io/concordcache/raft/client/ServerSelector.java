@@ -7,7 +7,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class ServerSelector {
     private List<Probe> probeAll(Duration timeout) {
         BlockingQueue<Probe> finished = new LinkedBlockingQueue<>();
         for (Member server : settings.servers()) {
-            var unused = channels.call(server, new Request.Probe(null), timeout)
+            var unused = channels.call(server, new PeerRequest.Probe(null), timeout)
                     .whenComplete((response, failure) -> finished.add(new Probe(
                             server,
                             response instanceof Response.ProbeResult here ? here : null,

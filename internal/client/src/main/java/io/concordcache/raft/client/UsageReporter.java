@@ -6,7 +6,9 @@ import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +56,7 @@ final class UsageReporter {
     /** Keeps the counts of a short job, and waits only briefly for that. */
     void reportBeforeClosing(Member member) {
         List<Request> reports = new ArrayList<>(nextReports());
-        if (nextProbe() instanceof Request.ReportingProbe regions) {
+        if (nextProbe() instanceof StatusRequest.ReportingProbe regions) {
             reports.add(regions);
         }
         try {
@@ -81,7 +83,7 @@ final class UsageReporter {
         });
         added.values().removeIf(RegionUse.NONE::equals);
         reportedCaches = totals;
-        return added.isEmpty() ? new Request.Probe(null) : new Request.ReportingProbe(added);
+        return added.isEmpty() ? new PeerRequest.Probe(null) : new StatusRequest.ReportingProbe(added);
     }
 
     /** Returns the counts since the last call. Roles have their own reports, because the id of a destroyed cache may fail one. */
@@ -89,7 +91,7 @@ final class UsageReporter {
         List<Request> reports = new ArrayList<>();
         Map<Long, ReadCounts> nearReads = counters.takeNearReads();
         if (!nearReads.isEmpty()) {
-            reports.add(new Request.UsageReport(nearReads, List.of()));
+            reports.add(new StatusRequest.UsageReport(nearReads, List.of()));
         }
         List<RoleUse> added = new ArrayList<>();
         for (RoleUse total : roles.get()) {
@@ -99,9 +101,9 @@ final class UsageReporter {
                 added.add(increase);
             }
         }
-        for (int from = 0; from < added.size(); from += Request.UsageReport.MAX_ITEMS) {
-            int to = Math.min(added.size(), from + Request.UsageReport.MAX_ITEMS);
-            reports.add(new Request.UsageReport(Map.of(), added.subList(from, to)));
+        for (int from = 0; from < added.size(); from += StatusRequest.UsageReport.MAX_ITEMS) {
+            int to = Math.min(added.size(), from + StatusRequest.UsageReport.MAX_ITEMS);
+            reports.add(new StatusRequest.UsageReport(Map.of(), added.subList(from, to)));
         }
         return reports;
     }

@@ -4,6 +4,7 @@ import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -62,7 +63,7 @@ final class LinkStream implements ResponseStream {
         this.ended = ended;
     }
 
-    void start(Request.OpenStream request) {
+    void start(StreamRequest.OpenStream request) {
         channel.send(request);
     }
 
@@ -163,7 +164,7 @@ final class LinkStream implements ResponseStream {
             }
             consumedBytes += message.bytes;
             if (consumedBytes >= WINDOW_BYTES / 4) {
-                channel.send(new Request.StreamCredit(consumedBytes));
+                channel.send(new StreamRequest.StreamCredit(consumedBytes));
                 consumedBytes = 0;
             }
         }
@@ -180,7 +181,7 @@ final class LinkStream implements ResponseStream {
     }
 
     @Override
-    public void requestProgress(Request.Progress request) {
+    public void requestProgress(StreamRequest.Progress request) {
         channel.send(request);
     }
 
@@ -211,7 +212,7 @@ final class LinkStream implements ResponseStream {
             isOpen = !isComplete;
         }
         if (isOpen) {
-            channel.send(new Request.CancelStream());
+            channel.send(new StreamRequest.CancelStream());
             channel.release();
         }
         if (claimDelivery()) {

@@ -7,10 +7,14 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +43,7 @@ public final class MemberChannels implements AutoCloseable {
 
     private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
     private volatile LinkHistory.@Nullable Listener historyListener;
-    private volatile Request.@Nullable Introduction introduction;
+    private volatile StatusRequest.@Nullable Introduction introduction;
     private volatile boolean closed;
 
     /** Receives connection events, on threads that must not be blocked. */
@@ -114,7 +118,7 @@ public final class MemberChannels implements AutoCloseable {
     }
 
     /** Describes this client on each connection, including the open ones if the description has changed. Call it from one thread at a time. */
-    public void introduce(Request.Introduction now) {
+    public void introduce(StatusRequest.Introduction now) {
         if (!now.equals(introduction)) {
             introduction = now;
             connections.values().forEach(MemberConnection::introduce);
@@ -159,14 +163,14 @@ public final class MemberChannels implements AutoCloseable {
 
     /** The other requests are shared by many callers, so they belong to no single trace. */
     private static boolean isTraced(Request request) {
-        return !(request instanceof Request.Position
+        return !(request instanceof PeerRequest.Position
                 || request instanceof Request.Fence
-                || request instanceof Request.CachesProbe
-                || request instanceof Request.SomeCachesProbe
+                || request instanceof CatalogRequest.CachesProbe
+                || request instanceof CatalogRequest.SomeCachesProbe
                 || request instanceof Request.AccessSample
-                || request instanceof Request.AbsenceCause
-                || request instanceof Request.Watch
-                || request instanceof Request.ReadChanges
+                || request instanceof StatusRequest.AbsenceCause
+                || request instanceof StreamRequest.Watch
+                || request instanceof StreamRequest.ReadChanges
                 || request instanceof Request.ResumableLease
                 || (request instanceof Request.ConditionalRead read && read.wanted() == 0)
                 || request instanceof Request.InvalidationAck);
@@ -200,7 +204,8 @@ public final class MemberChannels implements AutoCloseable {
      */
     public ResponseStream stream(
             Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
-        return streams.open(member, new Request.OpenStream(request, true, null, LinkStream.WINDOW_BYTES), next, ended);
+        return streams.open(
+                member, new StreamRequest.OpenStream(request, true, null, LinkStream.WINDOW_BYTES), next, ended);
     }
 
     /** As {@link #stream}, for the changes of a cache. Unless values are needed, the member may omit the entries. */
@@ -213,7 +218,7 @@ public final class MemberChannels implements AutoCloseable {
             Consumer<@Nullable Throwable> ended) {
         return streams.open(
                 member,
-                new Request.OpenStream(subscription, needsValues, filter, LinkStream.WINDOW_BYTES),
+                new StreamRequest.OpenStream(subscription, needsValues, filter, LinkStream.WINDOW_BYTES),
                 next,
                 ended);
     }

@@ -5,10 +5,13 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +81,7 @@ final class MemberConnection {
             boolean waitsForConnection) {
         // A position counts for one specific voter; any member of the cluster may answer other requests.
         Envelope envelope =
-                new Envelope(context.clusterId().get(), request instanceof Request.Position ? addressee.id() : "");
+                new Envelope(context.clusterId().get(), request instanceof PeerRequest.Position ? addressee.id() : "");
         ByteBuffer encoded = RequestCodec.encode(context.cluster(), envelope, request);
         int bytes = encoded.remaining();
         if (bytes > Link.MAX_MESSAGE_BYTES - TRACE_BYTES) {
@@ -155,7 +158,7 @@ final class MemberConnection {
             return;
         }
         // On a separate thread, because sending may block.
-        CompletableFuture<Boolean> leads = CompletableFuture.completedFuture(new Request.Probe(null))
+        CompletableFuture<Boolean> leads = CompletableFuture.completedFuture(new PeerRequest.Probe(null))
                 .thenComposeAsync(
                         probe -> call(member, probe, null, timeout, Duration.ZERO, false),
                         task -> StoreThreads.daemon("concord-probe", context.timer())
@@ -181,7 +184,7 @@ final class MemberConnection {
     /** A read may time out behind a slow log entry, whose own probes decide whether the link is dead. */
     private boolean isBehindLogEntry(Call call, Link via) {
         return !call.isExtensible
-                && !(call.request instanceof Request.Probe || call.request instanceof Request.ReportingProbe)
+                && !(call.request instanceof PeerRequest.Probe || call.request instanceof StatusRequest.ReportingProbe)
                 && calls.values().stream().anyMatch(other -> other.isExtensible && other.via.get() == via);
     }
 
@@ -228,7 +231,7 @@ final class MemberConnection {
             context.authenticate(made);
             if (historyListener != null) { // no call has the id 0, so the response is ignored
                 var unused = made.send(
-                        Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
+                        Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new StreamRequest.WatchHistory()));
             }
             link = made;
             introduce();

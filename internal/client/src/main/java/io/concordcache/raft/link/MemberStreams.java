@@ -2,8 +2,8 @@ package io.concordcache.raft.link;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,10 @@ final class MemberStreams {
     }
 
     ResponseStream open(
-            Member member, Request.OpenStream request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
+            Member member,
+            StreamRequest.OpenStream request,
+            Consumer<Response> next,
+            Consumer<@Nullable Throwable> ended) {
         LinkStream stream = register(member, channel -> new LinkStream(channel, this::execute, next, ended));
         stream.start(request);
         return stream;

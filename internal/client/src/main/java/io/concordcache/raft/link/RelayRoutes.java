@@ -3,7 +3,7 @@ package io.concordcache.raft.link;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +156,7 @@ public final class RelayRoutes {
         /** An accepted connection proves nothing behind a proxy. A rejection does, and calls will report it. */
         private void probe(Tunnel tunnel) throws IOException {
             tunnel.handshake(server);
-            var unused = tunnel.call(new Request.Probe(null));
+            var unused = tunnel.call(new PeerRequest.Probe(null));
         }
     }
 }

@@ -2,8 +2,10 @@ package io.concordcache.raft.link;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -149,7 +151,7 @@ final class StreamConnection implements Link.Receiver {
     private void ping() {
         executor.execute(() -> {
             long before = activity.get();
-            send(NO_STREAM, new Request.Probe(null));
+            send(NO_STREAM, new PeerRequest.Probe(null));
             awaitActivity(before, PING_STEPS);
         });
     }
@@ -235,7 +237,7 @@ final class StreamConnection implements Link.Receiver {
 
         @Override
         public void send(Request request) {
-            StreamConnection.this.send(request instanceof Request.StreamControl ? id : NO_STREAM, request);
+            StreamConnection.this.send(request instanceof StreamRequest.StreamControl ? id : NO_STREAM, request);
         }
 
         @Override

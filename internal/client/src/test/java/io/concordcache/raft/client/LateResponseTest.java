@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardIdentity;
@@ -15,12 +16,15 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Epochs;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -77,7 +81,7 @@ class LateResponseTest {
         @Override
         public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
             Request request = RequestCodec.decode(body).request();
-            if (request instanceof Request.WatchHistory) {
+            if (request instanceof StreamRequest.WatchHistory) {
                 pushHistory();
                 return;
             }
@@ -109,13 +113,13 @@ class LateResponseTest {
             List<List<Outcome>> outcomes = Collections.nCopies(
                     append.entry().commands().size(), List.of(new Outcome(Outcome.Status.HELD, 0, null, log)));
             return new Response.Appended(new Applied(Applied.Result.APPLIED, outcomes, List.of()), log, 1);
-        } else if (request instanceof Request.Shard) {
+        } else if (request instanceof CatalogRequest.Shard) {
             return new Response.Shard(
                     new ShardState(ShardIdentity.NONE, List.of(), Epochs.LEVEL, 0, log, log, ShardState.Details.NONE),
                     log);
-        } else if (request instanceof Request.SomeCaches) {
+        } else if (request instanceof CatalogRequest.SomeCaches) {
             return new Response.CacheList(List.of(), log, log);
-        } else if (request instanceof Request.Probe) {
+        } else if (request instanceof PeerRequest.Probe) {
             List<Member> all = List.of(member);
             Response.Details details = new Response.Details(ClusterId.NONE, 1, Epochs.LEVEL, log);
             return new Response.ProbeResult(
@@ -149,7 +153,7 @@ class LateResponseTest {
     @Test
     void aWriteIsRepeated() {
         try (ClientStore store = connect()) {
-            store.execute(new Command.Tick()); // opens the session
+            store.execute(new ControlCommand.Tick()); // opens the session
             delayed.set(Request.Append.class);
             store.execute(new Command.Clear(1));
             assertFollowsTheNewLog(store);
@@ -159,7 +163,7 @@ class LateResponseTest {
     @Test
     void theStateOfAShardIsReadAgain() {
         try (ClientStore store = connect()) {
-            delayed.set(Request.Shard.class);
+            delayed.set(CatalogRequest.Shard.class);
             assertThat(store.shardState().stamp()).isEqualTo(NEW);
             assertFollowsTheNewLog(store);
         }
@@ -167,7 +171,7 @@ class LateResponseTest {
 
     @Test
     void aProbeIsIgnored() {
-        delayed.set(Request.Probe.class);
+        delayed.set(PeerRequest.Probe.class);
         try (ClientStore store = connect()) {
             assertFollowsTheNewLog(store);
         }

@@ -7,7 +7,9 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +36,9 @@ class UsageReporterTest {
 
     @Test
     void reportsEachCountOfARegionOnceAndNothingWhileIdle() {
-        Request report = new Request.ReportingProbe(Map.of("hibernate:Item", USE));
+        Request report = new StatusRequest.ReportingProbe(Map.of("hibernate:Item", USE));
         assertThat(reporter.nextProbe()).isEqualTo(report);
-        assertThat(reporter.nextProbe()).isEqualTo(new Request.Probe(null));
+        assertThat(reporter.nextProbe()).isEqualTo(new PeerRequest.Probe(null));
         region = USE.plus(USE);
         assertThat(reporter.nextProbe()).isEqualTo(report);
     }
@@ -52,7 +54,7 @@ class UsageReporterTest {
     void closingSendsAllCountsAndNeedsNoResponse() {
         counters.openHitCounter(7).hits.add(3);
         reporter.reportBeforeClosing(new Member("m1", "localhost", 1));
-        assertThat(sent).hasExactlyElementsOfTypes(Request.UsageReport.class, Request.ReportingProbe.class);
+        assertThat(sent).hasExactlyElementsOfTypes(StatusRequest.UsageReport.class, StatusRequest.ReportingProbe.class);
     }
 
     @Test
@@ -60,19 +62,19 @@ class UsageReporterTest {
         NearReadCounter reader = counters.openHitCounter(7);
         reader.hits.add(3);
         assertThat(reporter.nextReports())
-                .containsExactly(new Request.UsageReport(Map.of(7L, new ReadCounts(3, 0)), List.of()));
+                .containsExactly(new StatusRequest.UsageReport(Map.of(7L, new ReadCounts(3, 0)), List.of()));
         assertThat(reporter.nextReports()).isEmpty();
 
         reader.misses.add(2);
         counters.closeHitCounter(reader);
         assertThat(reporter.nextReports())
-                .containsExactly(new Request.UsageReport(Map.of(7L, new ReadCounts(0, 2)), List.of()));
+                .containsExactly(new StatusRequest.UsageReport(Map.of(7L, new ReadCounts(0, 2)), List.of()));
         assertThat(counters.localHits()).isEqualTo(5);
     }
 
     @Test
     void reportsTheIncreaseOfRolesInBoundedMessages() {
-        for (int i = 0; i <= Request.UsageReport.MAX_ITEMS; i++) {
+        for (int i = 0; i <= StatusRequest.UsageReport.MAX_ITEMS; i++) {
             roles.add(new RoleUse("r", "R" + i, 1, Map.of(), 0, 0));
         }
         assertThat(reporter.nextReports()).hasSize(2);
@@ -80,6 +82,6 @@ class UsageReporterTest {
 
         RoleUse wrong = new RoleUse("r", "R0", 0, Map.of(), 1, 1);
         roles.set(0, roles.get(0).plus(wrong));
-        assertThat(reporter.nextReports()).containsExactly(new Request.UsageReport(Map.of(), List.of(wrong)));
+        assertThat(reporter.nextReports()).containsExactly(new StatusRequest.UsageReport(Map.of(), List.of(wrong)));
     }
 }

@@ -8,6 +8,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.io.DataInputStream;
@@ -49,7 +50,7 @@ class MemberChannelsTest {
 
     /** Returns the failure of a call when the member receives it, sends this message and closes the connection. */
     private Throwable failureAfter(String words) throws Exception {
-        CompletableFuture<Response> call = channels.call(member, new Request.Probe(null), TIMEOUT);
+        CompletableFuture<Response> call = channels.call(member, new PeerRequest.Probe(null), TIMEOUT);
         try (Socket socket = listener.accept()) {
             assertThat(socket.getInputStream().readNBytes(Handshake.magic().length))
                     .isEqualTo(Handshake.magic());
@@ -91,9 +92,10 @@ class MemberChannelsTest {
             frames.skipNBytes(Handshake.magic().length);
             int largeBytes = frames.readInt();
 
-            CompletableFuture<Response> second = channels.call(member, new Request.Probe(null), Duration.ofMillis(200));
+            CompletableFuture<Response> second =
+                    channels.call(member, new PeerRequest.Probe(null), Duration.ofMillis(200));
             assertThatThrownBy(second::join).hasMessageContaining("no response");
-            var unusedThird = channels.call(member, new Request.Probe(null), TIMEOUT);
+            var unusedThird = channels.call(member, new PeerRequest.Probe(null), TIMEOUT);
 
             frames.skipNBytes(largeBytes + Integer.BYTES + 1L);
             assertThat(frames.readLong()).as("the id of the next frame").isEqualTo(3);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
+import io.concordcache.raft.wire.CatalogRequest;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
@@ -180,7 +182,7 @@ class TracedCallsTest {
     @Test
     void aMemberReceivesTheTraceContext() throws Exception {
         peer = new Peer();
-        assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
+        assertThat(ask(new CatalogRequest.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly(CONTEXT);
         assertThat(told.requests).containsExactly("caches");
         told.assertEnded("done");
@@ -189,7 +191,7 @@ class TracedCallsTest {
     @Test
     void sharedRequestsBelongToNoTrace() throws Exception {
         peer = new Peer();
-        assertThat(ask(new Request.Position("a"))).isInstanceOf(Response.Done.class);
+        assertThat(ask(new PeerRequest.Position("a"))).isInstanceOf(Response.Done.class);
         assertThat(ask(new Request.Fence())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly("null", "null");
         assertThat(told.requests).isEmpty();
@@ -199,7 +201,7 @@ class TracedCallsTest {
     void withoutTracingNothingIsAdded() throws Exception {
         traces.set(null);
         peer = new Peer();
-        assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
+        assertThat(ask(new CatalogRequest.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly("null");
     }
 }

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -161,10 +162,10 @@ final class CacheRestorer extends BackupVisitor {
     /** Pipelines destroy and create; waiting in between would let applications create the cache first. */
     private Outcome create(CacheDefinition definition, @Nullable CacheInfo replaced) {
         if (replaced == null) {
-            return store.execute(new Command.CreateCache(definition));
+            return store.execute(new ControlCommand.CreateCache(definition));
         }
-        var unused = store.submit(new Command.DestroyCache(replaced.id()));
-        Outcome created = store.execute(new Command.CreateCache(definition));
+        var unused = store.submit(new ControlCommand.DestroyCache(replaced.id()));
+        Outcome created = store.execute(new ControlCommand.CreateCache(definition));
         var unusedToo =
                 Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
         return created;
@@ -173,7 +174,7 @@ final class CacheRestorer extends BackupVisitor {
     /** Restores amendments before the entries, so that the original, lower bounds do not evict them. */
     private void amend(CacheInfo saved, long id) {
         for (CacheDefinition amendment : amendments.getOrDefault(saved.id(), List.of())) {
-            var unused = store.execute(new Command.CreateCache(Amendment.moved(amendment, id)));
+            var unused = store.execute(new ControlCommand.CreateCache(Amendment.moved(amendment, id)));
         }
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.raft.commit;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Causes;
@@ -194,7 +195,7 @@ public final class GroupCommit implements AutoCloseable {
      * Queues a command of at most {@code size} bytes; completes on the apply thread.
      *
      * @throws StoreUnavailableException in an outage
-     * @throws IllegalArgumentException for a {@link Command.Register}, which only this class sends
+     * @throws IllegalArgumentException for a {@link ControlCommand.Register}, which only this class sends
      */
     public CompletableFuture<List<Outcome>> submit(Command command, long size) {
         return submit(command, size, null);
@@ -202,7 +203,7 @@ public final class GroupCommit implements AutoCloseable {
 
     /** As {@link #submit(Command, long)}, for a write that may be part of a chain. */
     public CompletableFuture<List<Outcome>> submit(Command command, long size, @Nullable Succession succession) {
-        if (command instanceof Command.Register) {
+        if (command instanceof ControlCommand.Register) {
             throw new IllegalArgumentException("only the store may register a session");
         }
         StackHeadroomCheck.require();
@@ -322,8 +323,8 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Guarded by this; only when nothing is in flight. */
     private CommitBatch registration() {
-        CommitBatch.PendingCommand register =
-                new CommitBatch.PendingCommand(new Command.Register(), 1, System.nanoTime() + timeoutNanos, null, null);
+        CommitBatch.PendingCommand register = new CommitBatch.PendingCommand(
+                new ControlCommand.Register(), 1, System.nanoTime() + timeoutNanos, null, null);
         CommitBatch batch = new CommitBatch(LogEntry.registration(0), List.of(register));
         inFlight = batch;
         return batch;

@@ -3,6 +3,7 @@ package io.concordcache.raft.commit;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics.CommitMetrics;
 import java.util.List;
@@ -62,10 +63,10 @@ public final class LockLanes implements AutoCloseable {
     }
 
     private static @Nullable LockId idOf(Command command) {
-        if (command instanceof Command.SoftLock lock) {
+        if (command instanceof SoftLockCommand.SoftLock lock) {
             return lock.id();
         }
-        return command instanceof Command.SoftUnlock unlock ? unlock.id() : null;
+        return command instanceof SoftLockCommand.SoftUnlock unlock ? unlock.id() : null;
     }
 
     /** Returns the sum over the lanes and the store's other group commits. */

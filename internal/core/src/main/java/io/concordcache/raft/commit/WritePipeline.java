@@ -2,10 +2,12 @@ package io.concordcache.raft.commit;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Observers;
@@ -49,18 +51,18 @@ public final class WritePipeline {
 
     public CompletableFuture<List<Outcome>> submit(Command command) {
         return observers.writing(
-                () -> send(command instanceof Command.SoftUnlock unlock ? trimFloors(unlock) : command));
+                () -> send(command instanceof SoftLockCommand.SoftUnlock unlock ? trimFloors(unlock) : command));
     }
 
     /**
      * Keeps only as many version floors as fit into one log entry, if there are no fills. That is the last resort of a
      * lock holder, and a full store may refuse a chunked command.
      */
-    private Command.SoftUnlock trimFloors(Command.SoftUnlock unlock) {
+    private SoftLockCommand.SoftUnlock trimFloors(SoftLockCommand.SoftUnlock unlock) {
         if (!unlock.fills().isEmpty()) {
             return unlock;
         }
-        List<Command.VersionFloor> floors = unlock.floors();
+        List<SoftLockCommand.VersionFloor> floors = unlock.floors();
         long excess = CommandCodec.sizeBound(unlock) - commandBytes();
         int first = 0;
         while (excess > 0 && first < floors.size()) {
@@ -68,7 +70,8 @@ public final class WritePipeline {
         }
         return first == 0
                 ? unlock
-                : new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks(), floors.subList(first, floors.size()));
+                : new SoftLockCommand.SoftUnlock(
+                        unlock.id(), List.of(), unlock.marks(), floors.subList(first, floors.size()));
     }
 
     /** Queues all commands before it sends any. */
@@ -109,7 +112,7 @@ public final class WritePipeline {
     }
 
     private CompletableFuture<List<Outcome>> send(Command command) {
-        return sendInLane(command, command instanceof Command.SoftLock lock ? lock.id() : null);
+        return sendInLane(command, command instanceof SoftLockCommand.SoftLock lock ? lock.id() : null);
     }
 
     /** @param lane null for the common queue */
@@ -164,16 +167,16 @@ public final class WritePipeline {
             check(write);
         } else if (command instanceof Command.Batch batch) {
             batch.writes().forEach(this::check);
-        } else if (command instanceof Command.BeginUpdate begin && !begin.wholeCache()) {
+        } else if (command instanceof SoftLockCommand.BeginUpdate begin && !begin.wholeCache()) {
             begin.keys().forEach(this::checkKey);
-        } else if (command instanceof Command.EndUpdate end) {
+        } else if (command instanceof SoftLockCommand.EndUpdate end) {
             end.writes().forEach(this::check);
-        } else if (command instanceof Command.SoftLock lock) {
+        } else if (command instanceof SoftLockCommand.SoftLock lock) {
             lock.slots().forEach(slot -> checkKey(slot.key()));
             lock.prefixes().forEach(prefix -> checkKey(prefix.prefix()));
-        } else if (command instanceof Command.SoftUnlock unlock) {
+        } else if (command instanceof SoftLockCommand.SoftUnlock unlock) {
             unlock.fills().forEach(fill -> checkValue(fill.value()));
-        } else if (command instanceof Command.PutFromLoad put) {
+        } else if (command instanceof LoadCommand.PutFromLoad put) {
             checkKey(put.slot().key());
             checkValue(put.value());
         }
@@ -215,18 +218,19 @@ public final class WritePipeline {
     /** An unlock takes a lane only here. If its caller did not wait, that caller's next eviction could overtake it. */
     public Outcome execute(Command command) {
         CompletableFuture<List<Outcome>> outcomes =
-                lanes != null && command instanceof Command.SoftUnlock unlock && !followsWriteOfFill(unlock)
+                lanes != null && command instanceof SoftLockCommand.SoftUnlock unlock && !followsWriteOfFill(unlock)
                         ? observers.writing(() -> sendInLane(trimFloors(unlock), unlock.id()))
                         : submit(command);
         return Answers.await(outcomes, operationTimeout).get(0);
     }
 
     /** Returns whether an earlier command might remove a value of the unlock, if it were overtaken. A late load is only refused. */
-    private boolean followsWriteOfFill(Command.SoftUnlock unlock) {
-        if (!commit.hasIncomplete(earlier -> !(earlier instanceof Command.PutFromLoad))) {
+    private boolean followsWriteOfFill(SoftLockCommand.SoftUnlock unlock) {
+        if (!commit.hasIncomplete(earlier -> !(earlier instanceof LoadCommand.PutFromLoad))) {
             return false;
         }
-        Set<Slot> filled = unlock.fills().stream().map(Command.Fill::slot).collect(Collectors.toSet());
+        Set<Slot> filled =
+                unlock.fills().stream().map(SoftLockCommand.Fill::slot).collect(Collectors.toSet());
         return commit.hasIncomplete(earlier -> mayRemove(earlier, filled));
     }
 
@@ -237,7 +241,7 @@ public final class WritePipeline {
         if (command instanceof Command.Batch batch) {
             return batch.writes().stream().anyMatch(write -> mayRemove(write, slots));
         }
-        return command instanceof Command.Invalidate invalidate
+        return command instanceof LoadCommand.Invalidate invalidate
                 ? slots.contains(invalidate.slot())
                 : command instanceof Command.Clear;
     }

@@ -531,7 +531,7 @@ final class CacheData {
         }
     }
 
-    Outcome putFromLoad(Command.PutFromLoad load, long stamp, List<Change> changes) {
+    Outcome putFromLoad(LoadCommand.PutFromLoad load, long stamp, List<Change> changes) {
         Bytes key = load.slot().key();
         Bytes value = load.value();
         if (validator().isHeld(key)) {

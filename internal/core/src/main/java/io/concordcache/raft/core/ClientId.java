@@ -1,13 +1,13 @@
 package io.concordcache.raft.core;
 
 /**
- * The id of a client session. {@link Command.Register} assigns it, and it is never reused.
+ * The id of a client session. {@link ControlCommand.Register} assigns it, and it is never reused.
  */
 public record ClientId(long high, long low) implements Comparable<ClientId> {
     /** The id of a client without a session, which can only register. */
     public static final ClientId NONE = new ClientId(0, 0);
 
-    /** Returns the id of the session opened by the {@link Command.Register} with this timestamp. */
+    /** Returns the id of the session opened by the {@link ControlCommand.Register} with this timestamp. */
     public static ClientId of(long stamp) {
         return new ClientId(0, stamp);
     }

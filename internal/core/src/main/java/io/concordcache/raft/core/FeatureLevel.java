@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The levels of the replicated state machine. A level fixes which commands the log may contain, what they mean, and the snapshot
- * format. It is part of the state, is raised by {@link Command.SetLevel}, and never falls.
+ * format. It is part of the state, is raised by {@link ControlCommand.SetLevel}, and never falls.
  *
  * <p>Levels 1 to 4 are released and frozen: a new command, condition, mutation or snapshot record needs level 5.
  */
@@ -13,7 +13,7 @@ public final class FeatureLevel {
     /** The level of releases 0.1.0 and 0.2.0. */
     public static final int INITIAL = 1;
 
-    /** Adds {@link Condition.AbsentSince}, {@link Condition.UnwrittenSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
+    /** Adds {@link Condition.AbsentSince}, {@link Condition.UnwrittenSince} and {@link LoadCommand.FenceLoads}; key locks survive a {@link Command.Clear}. */
     public static final int GUARDED_LOADS = 2;
 
     /** Replicas apply the changed TTL of a Hibernate region; below this level they apply the one that it was created with. */
@@ -22,7 +22,7 @@ public final class FeatureLevel {
     /** Adds {@link Command.Sharding} and partitioned caches. */
     public static final int PARTITIONED_CACHES = 2;
 
-    /** Adds {@link Command.BeginUpdate}, {@link Command.EndUpdate} and {@link Condition.AbsentUnderSoftLock}; a {@link Command.Tick} returns its timestamp. */
+    /** Adds {@link SoftLockCommand.BeginUpdate}, {@link SoftLockCommand.EndUpdate} and {@link Condition.AbsentUnderSoftLock}; a {@link ControlCommand.Tick} returns its timestamp. */
     public static final int ANNOTATION_LOCKS = 3;
 
     /** Adds {@link Mutation.Extend}. */
@@ -34,7 +34,7 @@ public final class FeatureLevel {
     /** Adds {@link PrefixLock}s with their snapshot records, and {@link WriteCheck}s. */
     public static final int PREFIX_LOCKS = 4;
 
-    /** Adds {@link Command.VersionFloor}s with their snapshot records, and the row version of a {@link Command.PutFromLoad}. */
+    /** Adds {@link SoftLockCommand.VersionFloor}s with their snapshot records, and the row version of a {@link LoadCommand.PutFromLoad}. */
     public static final int VERSION_FLOORS = 4;
 
     /** Adds {@link Condition.NotRemoved}, a {@link Mutation.Put} with two TTLs, and a changed expiry in {@link ShardCommand.Define}. */

@@ -71,6 +71,6 @@ public final class Forecast {
                 ? of.cacheId() != write.cacheId() || !of.key().equals(write.key())
                 : other instanceof Command.LockKey
                         || other instanceof Command.UnlockKey
-                        || other instanceof Command.Tick;
+                        || other instanceof ControlCommand.Tick;
     }
 }

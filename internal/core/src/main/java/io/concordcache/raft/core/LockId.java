@@ -1,7 +1,7 @@
 package io.concordcache.raft.core;
 
 /**
- * The id of a soft lock. The caller chooses it before sending {@link Command.SoftLock}, so that a lock whose outcome is
+ * The id of a soft lock. The caller chooses it before sending {@link SoftLockCommand.SoftLock}, so that a lock whose outcome is
  * unknown can still be released.
  *
  * @param owner a random number, chosen once per owner

@@ -24,7 +24,7 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
         for (Command command : commands) {
             boolean suspends =
                     command instanceof Command.Sharding sharding && sharding.step() instanceof RecoveryStep.Suspend;
-            if (command instanceof Command.Register != registers && !suspends) {
+            if (command instanceof ControlCommand.Register != registers && !suspends) {
                 throw new IllegalArgumentException(
                         "Register is the only command allowed without a session, and is not allowed in one: "
                                 + command.getClass().getSimpleName());
@@ -34,7 +34,7 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
 
     /** Returns an entry that opens a session. */
     public static LogEntry registration(long leaderMillis) {
-        return new LogEntry(leaderMillis, ClientId.NONE, 0, 0, List.of(new Command.Register()));
+        return new LogEntry(leaderMillis, ClientId.NONE, 0, 0, List.of(new ControlCommand.Register()));
     }
 
     /** Returns an entry that suspends a shard. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param beforeVersion the version of the previous unexpired entry, 0 if there was none
  * @param beforeValue the previous value; null unless the write requested it and there was one
  * @param afterVersion the version of the resulting entry, 0 if there is none; the cache id for
- *     {@link Command.CreateCache}, the session id for {@link Command.Register}, the lock token for
+ *     {@link ControlCommand.CreateCache}, the session id for {@link ControlCommand.Register}, the lock token for
  *     {@link Command.LockKey}
  */
 public record Outcome(

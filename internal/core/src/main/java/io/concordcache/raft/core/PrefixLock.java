@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * The part of a {@link Command.SoftLock} that holds all keys with a prefix. It removes only the entries that
+ * The part of a {@link SoftLockCommand.SoftLock} that holds all keys with a prefix. It removes only the entries that
  * {@code since} or {@code suffixes} select, also if the lock already holds the prefix. The others stay readable.
  *
  * @param since selects the entries with this version or a later one: 0 for all, {@link Long#MAX_VALUE} for none

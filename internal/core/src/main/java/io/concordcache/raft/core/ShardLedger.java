@@ -68,7 +68,7 @@ public final class ShardLedger {
                         || sharding.step() instanceof ShardCommand.Trim
                         || sharding.step() instanceof RecoveryStep.ReadWriteTimes
                         || sharding.step() instanceof RecoveryStep.ImportWriteTimes)
-                : command instanceof Command.DestroyCache destroy
+                : command instanceof ControlCommand.DestroyCache destroy
                         && (isPartitioned(destroy.cacheId()) || !state.exists(destroy.cacheId()));
     }
 

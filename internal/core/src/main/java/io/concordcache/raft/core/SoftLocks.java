@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The soft locks that transactions hold on keys, key prefixes and whole caches, by id. A lock is released by
- * {@link Command.SoftUnlock} or {@link Command.EndUpdate}, or expires. The owner of an expired lock may still commit, so loads of its keys are
+ * {@link SoftLockCommand.SoftUnlock} or {@link SoftLockCommand.EndUpdate}, or expires. The owner of an expired lock may still commit, so loads of its keys are
  * refused for another TTL.
  */
 final class SoftLocks {
@@ -133,7 +133,7 @@ final class SoftLocks {
         return lock;
     }
 
-    Outcome lock(Command.SoftLock request, long stamp, List<Change> changes) {
+    Outcome lock(SoftLockCommand.SoftLock request, long stamp, List<Change> changes) {
         if (ended.containsKey(request.id())) {
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
@@ -188,7 +188,7 @@ final class SoftLocks {
         return failed.isEmpty() ? null : Bytes.wrap(failed.toByteArray());
     }
 
-    Outcome begin(Command.BeginUpdate update, long stamp, List<Change> changes) {
+    Outcome begin(SoftLockCommand.BeginUpdate update, long stamp, List<Change> changes) {
         CacheData cache = state.data(update.cacheId());
         if (cache == null) {
             return Outcome.NO_CACHE;
@@ -217,7 +217,7 @@ final class SoftLocks {
         return applied(update.cacheId(), writable, removed, stamp);
     }
 
-    Outcome end(Command.EndUpdate update, long stamp, List<Change> changes) {
+    Outcome end(SoftLockCommand.EndUpdate update, long stamp, List<Change> changes) {
         CacheData cache = state.data(update.cacheId());
         if (cache == null) {
             return Outcome.NO_CACHE;
@@ -230,7 +230,7 @@ final class SoftLocks {
                 stored += cache.writeOrRemove(write, stamp, changes) ? 1 : 0;
             }
         }
-        unlock(new Command.SoftUnlock(update.id(), List.of(), List.of()), stamp, changes);
+        unlock(new SoftLockCommand.SoftUnlock(update.id(), List.of(), List.of()), stamp, changes);
         if (update.wholeCache()) {
             state.shards().recordWrites(update.cacheId(), writable, stamp);
             cache.fenceLoads(List.of(), stamp); // in case the lock has expired
@@ -267,7 +267,7 @@ final class SoftLocks {
         forEachSlot(prefixes, (cache, prefix) -> cache.validator().holdPrefix(prefix));
     }
 
-    Outcome unlock(Command.SoftUnlock unlock, long stamp, List<Change> changes) {
+    Outcome unlock(SoftLockCommand.SoftUnlock unlock, long stamp, List<Change> changes) {
         Lock lock = remove(unlock.id());
         if (lock == null) {
             markEnded(unlock.id(), Stamp.millis(stamp));
@@ -293,7 +293,7 @@ final class SoftLocks {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    private void applyFloor(Lock lock, Command.VersionFloor sent, long stamp) {
+    private void applyFloor(Lock lock, SoftLockCommand.VersionFloor sent, long stamp) {
         CacheData cache = state.data(sent.slot().cacheId());
         if (cache == null) {
             return;

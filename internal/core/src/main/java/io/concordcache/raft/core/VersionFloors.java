@@ -63,7 +63,7 @@ final class VersionFloors {
      * Returns whether the load may be stored, and if so records its version. A load into an empty key adds no floor, so
      * that warming a cache does not displace the floors of commits.
      */
-    boolean admit(Command.PutFromLoad load, @Nullable Entry current, long nowMillis) {
+    boolean admit(LoadCommand.PutFromLoad load, @Nullable Entry current, long nowMillis) {
         Bytes key = load.slot().key();
         Floor floor = floors.get(key);
         boolean isExpired = floor != null && current == null && floor.deadlineMillis <= nowMillis;

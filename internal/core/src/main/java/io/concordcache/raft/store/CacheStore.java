@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -37,7 +38,7 @@ public interface CacheStore extends AutoCloseable {
     CompletableFuture<List<Outcome>> submit(Command command);
 
     /** As {@link #submit(Command)} for each load of a Hibernate region, in as few log entries as possible. */
-    default List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+    default List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
         return loads.stream().map(this::submit).toList();
     }
 

@@ -19,7 +19,7 @@ public interface ChangeListener {
      * Returns whether a write by this client waits until the listener has received it; queried once, on subscription. A
      * listener that only counts, or only cares about other writers, can return {@code false} to save each write some
      * milliseconds. Members ignore this: they notify listeners before they acknowledge a write. A
-     * {@link io.concordcache.raft.core.Command.Tick} waits for all listeners.
+     * {@link io.concordcache.raft.core.ControlCommand.Tick} waits for all listeners.
      */
     default boolean isAwaited() {
         return true;

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -117,7 +118,7 @@ public final class Definitions {
                 return new Changed(now, now.definition());
             }
             CacheDefinition amendment = Amendment.next(now, next.inForce(), next.asked(), by.get());
-            if (store.execute(new Command.CreateCache(amendment)).held()) {
+            if (store.execute(new ControlCommand.CreateCache(amendment)).held()) {
                 destroyAmendments(store, Amendment.ids(now.definition()));
                 return new Changed(existing(store, name), now.definition());
             }
@@ -161,9 +162,9 @@ public final class Definitions {
                 + ManagementFactory.getRuntimeMXBean().getName() + " (" + origins + ")";
     }
 
-    /** Destroys a cache and its amendments. Returns the outcome of {@link Command.DestroyCache}. */
+    /** Destroys a cache and its amendments. Returns the outcome of {@link ControlCommand.DestroyCache}. */
     public static Outcome destroy(CacheStore store, CacheInfo cache) {
-        Outcome outcome = store.execute(new Command.DestroyCache(cache.id()));
+        Outcome outcome = store.execute(new ControlCommand.DestroyCache(cache.id()));
         destroyAmendments(store, Amendment.ids(cache.definition()));
         return outcome;
     }
@@ -171,7 +172,7 @@ public final class Definitions {
     private static void destroyAmendments(CacheStore store, List<Long> amendments) {
         for (long id : amendments) {
             try {
-                var unused = store.execute(new Command.DestroyCache(id));
+                var unused = store.execute(new ControlCommand.DestroyCache(id));
             } catch (StoreException e) {
                 return; // leftover amendments have no effect and take only a few bytes
             }

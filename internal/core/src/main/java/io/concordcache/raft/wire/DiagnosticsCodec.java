@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes and decodes {@link Request.Introduction} and {@link Response.Diagnostics}. */
+/** Encodes and decodes {@link StatusRequest.Introduction} and {@link Response.Diagnostics}. */
 final class DiagnosticsCodec {
     private DiagnosticsCodec() {}
 
-    static void writeIntroduction(ByteWriter out, Request.Introduction introduction) {
+    static void writeIntroduction(ByteWriter out, StatusRequest.Introduction introduction) {
         out.writeString(introduction.client());
         out.writeString(introduction.release());
         writeCertificates(out, introduction.certificates());
     }
 
-    static Request.Introduction readIntroduction(ByteReader in) {
-        return new Request.Introduction(in.readString(), in.readString(), readCertificates(in));
+    static StatusRequest.Introduction readIntroduction(ByteReader in) {
+        return new StatusRequest.Introduction(in.readString(), in.readString(), readCertificates(in));
     }
 
     static void write(ByteWriter out, Response.Diagnostics diagnostics) {

@@ -97,11 +97,11 @@ final class RecoveryCodec {
     static void writeState(ByteWriter out, ShardRecoveryState state) {
         writeRegistry(out, state.registry());
         out.writeLong(state.suspension());
-        CommandCodec.writeIds(out, state.destroyed());
+        CoreValueCodec.writeIds(out, state.destroyed());
     }
 
     static ShardRecoveryState readState(ByteReader in) {
-        return new ShardRecoveryState(readRegistry(in), in.readLong(), CommandCodec.readIds(in));
+        return new ShardRecoveryState(readRegistry(in), in.readLong(), CoreValueCodec.readIds(in));
     }
 
     static void writeDetails(ByteWriter out, ShardState.Details details) {
@@ -121,7 +121,7 @@ final class RecoveryCodec {
             out.writeLong(shardId);
             writeGroup(out, group);
         });
-        CommandCodec.writeIds(out, List.copyOf(registry.removed()));
+        CoreValueCodec.writeIds(out, List.copyOf(registry.removed()));
         out.writeByte(registry.mayEvict() ? 1 : 0);
     }
 
@@ -130,7 +130,7 @@ final class RecoveryCodec {
         for (int left = in.readCount(); left > 0; left--) {
             groups.put(in.readLong(), readGroup(in));
         }
-        return new ShardRegistry(groups, new TreeSet<>(CommandCodec.readIds(in)), in.readByte() != 0);
+        return new ShardRegistry(groups, new TreeSet<>(CoreValueCodec.readIds(in)), in.readByte() != 0);
     }
 
     private static void writeGroup(ByteWriter out, ShardGroup group) {

@@ -1,25 +1,34 @@
 package io.concordcache.raft.wire;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
-import io.concordcache.raft.store.CertificateValidity;
-import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RegionUse;
-import io.concordcache.raft.store.RoleUse;
-import io.concordcache.raft.store.ShardChange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** A request from a client or member to a member, which replies with a {@link Response}. */
-public sealed interface Request {
+/** A request from a client or member to a member, which replies with a {@link Response}. Reads, writes and the requests about a connection are declared here, and each other topic has a subinterface. */
+public sealed interface Request
+        permits Request.Append,
+                Request.Forward,
+                Request.ResumableLease,
+                Request.ConditionalRead,
+                Request.AppendAndRead,
+                Request.InvalidationAck,
+                Request.Read,
+                Request.AccessSample,
+                Request.Fence,
+                Request.Relay,
+                Request.PreferLeader,
+                Request.Token,
+                PeerRequest,
+                CatalogRequest,
+                StreamRequest,
+                StatusRequest,
+                AdminRequest {
 
     /** Reports the permissions that the caller needs. */
     void needs(Needs needs);
@@ -28,49 +37,6 @@ public sealed interface Request {
     default String name() {
         String type = getClass().getSimpleName();
         return Character.toLowerCase(type.charAt(0)) + type.substring(1);
-    }
-
-    /**
-     * Requests a member's identity and log position. Used for bootstrap and for the status.
-     *
-     * @param from the calling member, null for a client
-     * @param wantsClients whether the response may include
-     *     {@link io.concordcache.raft.store.ClusterStatus.MemberStatus#clients} and distinguish learners from voters
-     */
-    record Probe(@Nullable PeerIdentity from, boolean wantsClients) implements Request {
-        /** Creates a probe whose response omits clients. */
-        public Probe(@Nullable PeerIdentity from) {
-            this(from, false);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            // open to all: members use it to identify each other
-        }
-    }
-
-    /**
-     * Requests a member's last log index, for a quorum read.
-     *
-     * @param from the calling member's id; a leader immediately sends it the commit index
-     */
-    record Position(String from) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
-        }
-    }
-
-    /**
-     * The identity that a member sends with its probes.
-     *
-     * @param incarnation chosen at random when its data directory was created, so it changes if the directory is lost
-     * @param members the member list that it was started with
-     */
-    record PeerIdentity(Member self, long incarnation, List<Member> members) {
-        public PeerIdentity {
-            members = List.copyOf(members);
-        }
     }
 
     /**
@@ -257,78 +223,6 @@ public sealed interface Request {
         }
     }
 
-    /** Lists all caches with their sizes. Linearizable. */
-    record Caches() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Lists only the caches with these names or ids, with their effective definitions and their sizes. Linearizable. */
-    record SomeCaches(List<String> names, List<Long> ids) implements Request {
-        public SomeCaches {
-            names = List.copyOf(names);
-            ids = List.copyOf(ids);
-        }
-
-        @Override
-        public String name() {
-            return new Caches().name();
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** A {@link CachesProbe} of only the caches with these ids, in this order. */
-    record SomeCachesProbe(List<Long> ids, long digest) implements Request {
-        public SomeCachesProbe {
-            ids = List.copyOf(ids);
-        }
-
-        public static SomeCachesProbe of(List<CacheInfo> caches) {
-            return new SomeCachesProbe(
-                    caches.stream().map(CacheInfo::id).toList(),
-                    CachesProbe.of(caches).digest());
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /**
-     * Describes a client for the status, on each of its connections. Nothing else depends on it.
-     *
-     * @param client a random name that is the same on all its connections
-     */
-    record Introduction(String client, String release, List<CertificateValidity> certificates) implements Request {
-        public Introduction {
-            certificates = List.copyOf(certificates);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Requests the {@link Response.Diagnostics} of a member, and of its peers with these ids. */
-    record Diagnostics(List<String> ids) implements Request {
-        public Diagnostics {
-            ids = List.copyOf(ids);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
     /**
      * Asks a server of the home shard to connect this link to a server of an added shard. After {@link Response.Done} it copies the bytes
      * in both directions, and the caller begins a new handshake.
@@ -340,251 +234,6 @@ public sealed interface Request {
         }
     }
 
-    /** Asks whether the caches are still the same. A member responds with {@link Response.Done} if they are and it knows a leader. */
-    record CachesProbe(long digest) implements Request {
-        /** Takes the effective definitions, whose attributes name their amendments. */
-        public static CachesProbe of(List<CacheInfo> caches) {
-            long digest = 0;
-            for (CacheInfo cache : caches) {
-                digest = 31 * (31 * digest + cache.id())
-                        + cache.definition().attributes().hashCode();
-            }
-            return new CachesProbe(digest);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Asks a member to push its {@link Response.History} on this link: now, and ahead of the first response from each new epoch. */
-    record WatchHistory() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            // open to all, like the log position in a probe
-        }
-    }
-
-    /** Controls the stream that the id of its frame names. */
-    sealed interface StreamControl {}
-
-    /**
-     * Opens a stream on a link. Its responses repeat the id of this frame, and end with {@link Response.Done} or {@link Response.Failed}.
-     *
-     * @param request a {@link Keys}, {@link Subscribe}, {@link Resume} or {@link Backup}
-     * @param needsValues whether changes must include their entries
-     * @param filter null unless it is a change stream
-     * @param window the initial credit in bytes. The member pauses when its responses have used it up; the last may exceed it
-     */
-    record OpenStream(
-            Request request, boolean needsValues, @Nullable StreamFilter filter, long window)
-            implements Request, StreamControl {
-        @Override
-        public void needs(Needs needs) {
-            request.needs(needs);
-        }
-    }
-
-    /** Adds to the credit of a stream, after the caller has consumed responses of this size. Has no response. */
-    record StreamCredit(long bytes) implements Request, StreamControl {
-        @Override
-        public void needs(Needs needs) {
-            // open to all: it affects only the caller's own stream
-        }
-    }
-
-    /** Ends a stream early. Has no response. */
-    record CancelStream() implements Request, StreamControl {
-        @Override
-        public void needs(Needs needs) {
-            // open to all: it affects only the caller's own stream
-        }
-    }
-
-    /** Lists the keys of a cache, as a stream of {@link Response.Keys}. */
-    record Keys(long cacheId, ReadLevel level, long minIndex) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.role(Role.READ, cacheId);
-        }
-    }
-
-    /** Subscribes to the changes of a cache, as a stream of {@link Response.Changes}. */
-    record Subscribe(long cacheId) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.role(Role.READ, cacheId);
-        }
-    }
-
-    /**
-     * Subscribes to the changes of a cache, as a filtered stream of {@link Response.ChangePage}. All members then keep
-     * its recent changes, so that the stream can continue on any of them.
-     *
-     * @param after null to begin with the next change
-     */
-    record Resume(long cacheId, @Nullable ChangeCursor after) implements Request {
-
-        @Override
-        public void needs(Needs needs) {
-            needs.role(Role.READ, cacheId);
-        }
-    }
-
-    /** Asks another member to keep the recent changes of these caches. The response is a {@link Response.Watched}. */
-    record Watch(List<Long> cacheIds) implements Request {
-        public Watch {
-            cacheIds = List.copyOf(cacheIds);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
-        }
-    }
-
-    /**
-     * Asks another member for the next {@link Response.ChangePage} of a cache; the response is {@link Response.Done} if it has none.
-     *
-     * @param until the end of the last log entry to include; null for no limit
-     */
-    record ReadChanges(
-            long cacheId, ChangeCursor after, @Nullable ChangeCursor until) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
-        }
-    }
-
-    /**
-     * Asks a filtered change stream to report its log index now, and after every log entry until it has reached the
-     * index and the time has passed. Sent on that stream's connection.
-     */
-    record Progress(long streamId, long index, long millis) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Requests the status of the whole cluster. */
-    record Status() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    record AddMember(Member member) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    record RemoveMember(String id) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Replaces this voter with a learner. Rejected if the cluster would have fewer voters afterwards. */
-    record ReplaceVoter(String id) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Raises the feature level to the target, if all members support it. */
-    record RaiseLevel(int target) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Requests a member's memory use, as a {@link Response.Memory}. */
-    record Memory() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /**
-     * A client's {@link Probe} that also reports the use of its Hibernate regions.
-     *
-     * @param regions the counts since its last report, by cache name
-     */
-    record ReportingProbe(Map<String, RegionUse> regions) implements Request {
-        public ReportingProbe {
-            regions = Map.copyOf(regions);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-            regions.keySet().forEach(cache -> needs.role(Role.READ, cache));
-        }
-    }
-
-    /**
-     * A client's counts since its last report.
-     *
-     * @param nearReads the reads that its near caches served, by cache id
-     */
-    record UsageReport(Map<Long, ReadCounts> nearReads, List<RoleUse> roles) implements Request {
-        /** The maximum number of caches, and of roles, in one report. */
-        public static final int MAX_ITEMS = 1024;
-
-        public UsageReport {
-            nearReads = Map.copyOf(nearReads);
-            roles = List.copyOf(roles);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-            nearReads.keySet().forEach(cacheId -> needs.role(Role.READ, cacheId));
-            roles.forEach(use -> needs.role(Role.READ, use.cacheName()));
-        }
-    }
-
-    /** Requests the {@link Response.Releases} of a member, and of its peers with these ids. */
-    record Releases(List<String> ids) implements Request {
-        public Releases {
-            ids = List.copyOf(ids);
-        }
-
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Asks why a Hibernate region lacks a key, for statistics. */
-    record AbsenceCause(long cacheId, Bytes key) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.role(Role.READ, cacheId);
-        }
-    }
-
-    /**
-     * Requests a voter's {@link Response.Readiness} before a transfer of leadership.
-     *
-     * @param index the commit index that the leader sends to its followers
-     */
-    record Readiness(long index) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
-        }
-    }
-
     /**
      * Asks the leader whether this client may read there, for as long as the connection lasts. {@link Response.Done} admits it, and a
      * leader with enough such clients responds that it is unavailable.
@@ -593,110 +242,6 @@ public sealed interface Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();
-        }
-    }
-
-    /** Requests a member's {@link Response.Usage}. */
-    record Usage() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
-        }
-    }
-
-    /** Requests a member's {@link Response.Activity}, for the status. */
-    record Activity() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Requests the definition that a member's settings give this cache, as a {@link Response.ServerDefinition}. */
-    record ServerDefinition(String cache) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Asks a server of the home shard to check and make a change. The response is {@link Response.ShardEffects}. */
-    record ChangeShards(ShardChange change) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Requests the group's {@link Response.Shard}. Linearizable. */
-    record Shard() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.anyRole();
-        }
-    }
-
-    /** Requests the next {@link Response.Exported} chunk of a move; see {@link io.concordcache.raft.core.ShardLedger#export}. */
-    record Export(long partitionId, long move, @Nullable Bytes after) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Recovers from quorum loss by continuing without the unreachable members. */
-    record Recover() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Requests a {@link Response.Preview} of {@link Recover}, or its refusal. Changes nothing. */
-    record PreviewRecovery() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Requests a {@link Response.Preview} of {@link RemoveMember}, or its refusal. Changes nothing. */
-    record PreviewRemoval(String id) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Announces that the caller is loading its data. It opens its port only afterwards, and must not be taken for lost. */
-    record Starting(Member self) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Transfers leadership to this member, or preferably to one that has caught up if the id is empty. */
-    record Transfer(String id) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Makes this member take a snapshot, or all members if the id is empty. */
-    record Snapshot(String id) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
-        }
-    }
-
-    /** Requests a point-in-time snapshot of all caches, as a stream of {@link Response.BackupChunk}. Linearizable. */
-    record Backup() implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.cluster();
         }
     }
 
@@ -714,21 +259,6 @@ public sealed interface Request {
         @Override
         public String toString() {
             return "Token[********]";
-        }
-    }
-
-    /**
-     * Requests a chunk of a snapshot, to replace a member's corrupt one. The response is a {@link Response.SnapshotChunk}.
-     *
-     * @param from the lowest acceptable snapshot index
-     * @param term the snapshot's term; term and index are -1 for the latest snapshot
-     * @param index the snapshot's index
-     * @param offset the chunk's offset in bytes
-     */
-    record Fetch(long from, long term, long index, long offset) implements Request {
-        @Override
-        public void needs(Needs needs) {
-            needs.membership();
         }
     }
 }

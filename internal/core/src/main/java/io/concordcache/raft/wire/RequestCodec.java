@@ -136,10 +136,10 @@ public final class RequestCodec {
     }
 
     private static void writeRequest(ByteWriter out, Request request) {
-        if (request instanceof Request.Probe probe) {
+        if (request instanceof PeerRequest.Probe probe) {
             EnumCodec.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
             writeOptional(out, probe.from(), RequestCodec::writePeerIdentity);
-        } else if (request instanceof Request.Position position) {
+        } else if (request instanceof PeerRequest.Position position) {
             EnumCodec.write(out, RequestTag.POSITION);
             out.writeString(position.from());
         } else if (request instanceof Request.Append append) {
@@ -175,140 +175,140 @@ public final class RequestCodec {
             writeAccessSample(out, sample);
         } else if (request instanceof Request.Fence) {
             EnumCodec.write(out, RequestTag.FENCE);
-        } else if (request instanceof Request.CachesProbe probe) {
+        } else if (request instanceof CatalogRequest.CachesProbe probe) {
             EnumCodec.write(out, RequestTag.CACHES_PROBE);
             out.writeLong(probe.digest());
         } else if (request instanceof Request.Relay relay) {
             EnumCodec.write(out, RequestTag.RELAY);
             out.writeString(relay.address());
-        } else if (request instanceof Request.Caches) {
+        } else if (request instanceof CatalogRequest.Caches) {
             EnumCodec.write(out, RequestTag.CACHES);
-        } else if (request instanceof Request.Keys keys) {
+        } else if (request instanceof StreamRequest.Keys keys) {
             EnumCodec.write(out, RequestTag.KEYS);
             out.writeLong(keys.cacheId());
             EnumCodec.write(out, keys.level());
             out.writeVarLong(keys.minIndex());
-        } else if (request instanceof Request.Subscribe subscribe) {
+        } else if (request instanceof StreamRequest.Subscribe subscribe) {
             EnumCodec.write(out, RequestTag.SUBSCRIBE);
             out.writeLong(subscribe.cacheId());
-        } else if (request instanceof Request.ReportingProbe probe) {
+        } else if (request instanceof StatusRequest.ReportingProbe probe) {
             EnumCodec.write(out, RequestTag.REPORTING_PROBE);
             ActivityCodec.writeRegions(out, probe.regions());
-        } else if (request instanceof Request.UsageReport report) {
+        } else if (request instanceof StatusRequest.UsageReport report) {
             EnumCodec.write(out, RequestTag.USAGE_REPORT);
             UsageCodec.writeReport(out, report);
-        } else if (request instanceof Request.Usage) {
+        } else if (request instanceof StatusRequest.Usage) {
             EnumCodec.write(out, RequestTag.USAGE);
         } else if (request instanceof Request.PreferLeader) {
             EnumCodec.write(out, RequestTag.PREFER_LEADER);
-        } else if (request instanceof Request.SomeCaches some) {
+        } else if (request instanceof CatalogRequest.SomeCaches some) {
             EnumCodec.write(out, RequestTag.SOME_CACHES);
             writeList(out, some.names(), ByteWriter::writeString);
             writeList(out, some.ids(), ByteWriter::writeLong);
-        } else if (request instanceof Request.SomeCachesProbe probe) {
+        } else if (request instanceof CatalogRequest.SomeCachesProbe probe) {
             EnumCodec.write(out, RequestTag.SOME_CACHES_PROBE);
             writeList(out, probe.ids(), ByteWriter::writeLong);
             out.writeLong(probe.digest());
-        } else if (request instanceof Request.Introduction introduction) {
+        } else if (request instanceof StatusRequest.Introduction introduction) {
             EnumCodec.write(out, RequestTag.INTRODUCTION);
             DiagnosticsCodec.writeIntroduction(out, introduction);
-        } else if (request instanceof Request.Diagnostics diagnostics) {
+        } else if (request instanceof StatusRequest.Diagnostics diagnostics) {
             EnumCodec.write(out, RequestTag.DIAGNOSTICS);
             writeList(out, diagnostics.ids(), ByteWriter::writeString);
-        } else if (request instanceof Request.AbsenceCause absence) {
+        } else if (request instanceof StatusRequest.AbsenceCause absence) {
             EnumCodec.write(out, RequestTag.ABSENCE_CAUSE);
             out.writeLong(absence.cacheId());
             out.writeBytes(absence.key());
-        } else if (request instanceof Request.Readiness readiness) {
+        } else if (request instanceof PeerRequest.Readiness readiness) {
             EnumCodec.write(out, RequestTag.READINESS);
             out.writeLong(readiness.index());
-        } else if (request instanceof Request.Releases releases) {
+        } else if (request instanceof StatusRequest.Releases releases) {
             EnumCodec.write(out, RequestTag.RELEASES);
             writeList(out, releases.ids(), ByteWriter::writeString);
-        } else if (request instanceof Request.Activity) {
+        } else if (request instanceof StatusRequest.Activity) {
             EnumCodec.write(out, RequestTag.ACTIVITY);
-        } else if (request instanceof Request.Status) {
+        } else if (request instanceof StatusRequest.Status) {
             EnumCodec.write(out, RequestTag.STATUS_WITH_ACTIVITY);
-        } else if (request instanceof Request.Resume resume) {
+        } else if (request instanceof StreamRequest.Resume resume) {
             EnumCodec.write(out, RequestTag.RESUME);
             out.writeLong(resume.cacheId());
             writeOptional(out, resume.after(), FieldCodec::writeCursor);
-        } else if (request instanceof Request.Watch watch) {
+        } else if (request instanceof StreamRequest.Watch watch) {
             EnumCodec.write(out, RequestTag.WATCH);
             writeList(out, watch.cacheIds(), ByteWriter::writeLong);
-        } else if (request instanceof Request.ReadChanges read) {
+        } else if (request instanceof StreamRequest.ReadChanges read) {
             EnumCodec.write(out, RequestTag.READ_CHANGES);
             out.writeLong(read.cacheId());
             FieldCodec.writeCursor(out, read.after());
             writeOptional(out, read.until(), FieldCodec::writeCursor);
-        } else if (request instanceof Request.Progress progress) {
+        } else if (request instanceof StreamRequest.Progress progress) {
             EnumCodec.write(out, RequestTag.PROGRESS);
             out.writeLong(progress.streamId());
             out.writeVarLong(progress.index());
             out.writeVarLong(progress.millis());
-        } else if (request instanceof Request.AddMember add) {
+        } else if (request instanceof AdminRequest.AddMember add) {
             EnumCodec.write(out, RequestTag.ADD_MEMBER);
             writeMember(out, add.member());
-        } else if (request instanceof Request.RemoveMember remove) {
+        } else if (request instanceof AdminRequest.RemoveMember remove) {
             EnumCodec.write(out, RequestTag.REMOVE_MEMBER);
             out.writeString(remove.id());
-        } else if (request instanceof Request.ReplaceVoter replace) {
+        } else if (request instanceof AdminRequest.ReplaceVoter replace) {
             EnumCodec.write(out, RequestTag.REPLACE_VOTER);
             out.writeString(replace.id());
-        } else if (request instanceof Request.RaiseLevel raise) {
+        } else if (request instanceof AdminRequest.RaiseLevel raise) {
             EnumCodec.write(out, RequestTag.RAISE_LEVEL);
             out.writeByte(raise.target());
-        } else if (request instanceof Request.Memory) {
+        } else if (request instanceof StatusRequest.Memory) {
             EnumCodec.write(out, RequestTag.MEMORY);
-        } else if (request instanceof Request.ServerDefinition definition) {
+        } else if (request instanceof CatalogRequest.ServerDefinition definition) {
             EnumCodec.write(out, RequestTag.SERVER_DEFINITION);
             out.writeString(definition.cache());
-        } else if (request instanceof Request.Shard) {
+        } else if (request instanceof CatalogRequest.Shard) {
             EnumCodec.write(out, RequestTag.SHARD_WITH_DETAILS);
-        } else if (request instanceof Request.ChangeShards asked) {
+        } else if (request instanceof AdminRequest.ChangeShards asked) {
             EnumCodec.write(out, RequestTag.CHANGE_SHARDS);
             EnumCodec.write(out, asked.change().kind());
             out.writeString(asked.change().name());
             FieldCodec.writeList(out, asked.change().servers(), ByteWriter::writeString);
             out.writeByte(asked.change().isDryRun() ? 1 : 0);
-        } else if (request instanceof Request.Export export) {
+        } else if (request instanceof AdminRequest.Export export) {
             EnumCodec.write(out, RequestTag.EXPORT);
             out.writeLong(export.partitionId());
             out.writeLong(export.move());
             FieldCodec.writeOptional(out, export.after(), ByteWriter::writeBytes);
-        } else if (request instanceof Request.Recover) {
+        } else if (request instanceof AdminRequest.Recover) {
             EnumCodec.write(out, RequestTag.RECOVER);
-        } else if (request instanceof Request.PreviewRecovery) {
+        } else if (request instanceof AdminRequest.PreviewRecovery) {
             EnumCodec.write(out, RequestTag.PREVIEW_RECOVERY);
-        } else if (request instanceof Request.PreviewRemoval removal) {
+        } else if (request instanceof AdminRequest.PreviewRemoval removal) {
             EnumCodec.write(out, RequestTag.PREVIEW_REMOVAL);
             out.writeString(removal.id());
-        } else if (request instanceof Request.Starting starting) {
+        } else if (request instanceof PeerRequest.Starting starting) {
             EnumCodec.write(out, RequestTag.STARTING);
             writeMember(out, starting.self());
-        } else if (request instanceof Request.Transfer transfer) {
+        } else if (request instanceof AdminRequest.Transfer transfer) {
             EnumCodec.write(out, RequestTag.TRANSFER);
             out.writeString(transfer.id());
-        } else if (request instanceof Request.Snapshot snapshot) {
+        } else if (request instanceof AdminRequest.Snapshot snapshot) {
             EnumCodec.write(out, RequestTag.SNAPSHOT);
             out.writeString(snapshot.id());
-        } else if (request instanceof Request.Backup) {
+        } else if (request instanceof StreamRequest.Backup) {
             EnumCodec.write(out, RequestTag.BACKUP);
-        } else if (request instanceof Request.Fetch fetch) {
+        } else if (request instanceof PeerRequest.Fetch fetch) {
             EnumCodec.write(out, RequestTag.FETCH);
             out.writeVarLong(fetch.from());
             out.writeVarLong(fetch.term());
             out.writeVarLong(fetch.index());
             out.writeVarLong(fetch.offset());
-        } else if (request instanceof Request.OpenStream open) {
+        } else if (request instanceof StreamRequest.OpenStream open) {
             EnumCodec.write(out, RequestTag.OPEN_STREAM);
             writeOpenStream(out, open);
-        } else if (request instanceof Request.StreamCredit credit) {
+        } else if (request instanceof StreamRequest.StreamCredit credit) {
             EnumCodec.write(out, RequestTag.STREAM_CREDIT);
             out.writeVarLong(credit.bytes());
-        } else if (request instanceof Request.CancelStream) {
+        } else if (request instanceof StreamRequest.CancelStream) {
             EnumCodec.write(out, RequestTag.CANCEL_STREAM);
-        } else if (request instanceof Request.WatchHistory) {
+        } else if (request instanceof StreamRequest.WatchHistory) {
             EnumCodec.write(out, RequestTag.WATCH_HISTORY);
         } else if (request instanceof Request.Token token) {
             EnumCodec.write(out, RequestTag.TOKEN);
@@ -367,9 +367,9 @@ public final class RequestCodec {
 
     private static Request readRequest(ByteReader in, RequestTag tag) {
         return switch (tag) {
-            case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity));
-            case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity), true);
-            case POSITION -> new Request.Position(in.readString());
+            case PROBE -> new PeerRequest.Probe(readOptional(in, RequestCodec::readPeerIdentity));
+            case PROBE_WITH_CLIENTS -> new PeerRequest.Probe(readOptional(in, RequestCodec::readPeerIdentity), true);
+            case POSITION -> new PeerRequest.Position(in.readString());
             case APPEND -> readAppend(in, false);
             case APPEND_AND_TELL_TERM -> readAppend(in, true);
             case FORWARD -> new Request.Forward(CommandCodec.readRequest(in, 0));
@@ -389,66 +389,69 @@ public final class RequestCodec {
             case INVALIDATION_ACK -> new Request.InvalidationAck(in.readLong(), in.readLong(), in.readByte() != 0);
             case ACCESS_SAMPLE -> readAccessSample(in);
             case FENCE -> new Request.Fence();
-            case CACHES_PROBE -> new Request.CachesProbe(in.readLong());
+            case CACHES_PROBE -> new CatalogRequest.CachesProbe(in.readLong());
             case RELAY -> new Request.Relay(in.readString());
-            case CACHES -> new Request.Caches();
+            case CACHES -> new CatalogRequest.Caches();
             case KEYS ->
-                new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());
-            case SUBSCRIBE -> new Request.Subscribe(in.readLong());
-            case RESUME -> new Request.Resume(in.readLong(), readOptional(in, FieldCodec::readCursor));
-            case WATCH -> new Request.Watch(readList(in, ByteReader::readLong));
+                new StreamRequest.Keys(
+                        in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());
+            case SUBSCRIBE -> new StreamRequest.Subscribe(in.readLong());
+            case RESUME -> new StreamRequest.Resume(in.readLong(), readOptional(in, FieldCodec::readCursor));
+            case WATCH -> new StreamRequest.Watch(readList(in, ByteReader::readLong));
             case READ_CHANGES ->
-                new Request.ReadChanges(
+                new StreamRequest.ReadChanges(
                         in.readLong(), FieldCodec.readCursor(in), readOptional(in, FieldCodec::readCursor));
-            case PROGRESS -> new Request.Progress(in.readLong(), in.readVarLong(), in.readVarLong());
+            case PROGRESS -> new StreamRequest.Progress(in.readLong(), in.readVarLong(), in.readVarLong());
             // Release 0.7.0 repeats a rejected request with the first tag, and must get the same rejection.
-            case STATUS_WITH_CLIENTS, STATUS_WITH_ACTIVITY -> new Request.Status();
-            case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
+            case STATUS_WITH_CLIENTS, STATUS_WITH_ACTIVITY -> new StatusRequest.Status();
+            case REPORTING_PROBE -> new StatusRequest.ReportingProbe(ActivityCodec.readRegions(in));
             case USAGE_REPORT -> UsageCodec.readReport(in);
-            case USAGE -> new Request.Usage();
-            case ABSENCE_CAUSE -> new Request.AbsenceCause(in.readLong(), in.readBytes());
+            case USAGE -> new StatusRequest.Usage();
+            case ABSENCE_CAUSE -> new StatusRequest.AbsenceCause(in.readLong(), in.readBytes());
             case PREFER_LEADER -> new Request.PreferLeader();
             case SOME_CACHES ->
-                new Request.SomeCaches(readList(in, ByteReader::readString), readList(in, ByteReader::readLong));
-            case SOME_CACHES_PROBE -> new Request.SomeCachesProbe(readList(in, ByteReader::readLong), in.readLong());
+                new CatalogRequest.SomeCaches(readList(in, ByteReader::readString), readList(in, ByteReader::readLong));
+            case SOME_CACHES_PROBE ->
+                new CatalogRequest.SomeCachesProbe(readList(in, ByteReader::readLong), in.readLong());
             case INTRODUCTION -> DiagnosticsCodec.readIntroduction(in);
-            case DIAGNOSTICS -> new Request.Diagnostics(readList(in, ByteReader::readString));
-            case READINESS -> new Request.Readiness(in.readLong());
-            case RELEASES -> new Request.Releases(readList(in, ByteReader::readString));
-            case ACTIVITY -> new Request.Activity();
-            case ADD_MEMBER -> new Request.AddMember(readMember(in));
-            case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
-            case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
-            case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
-            case MEMORY -> new Request.Memory();
-            case SERVER_DEFINITION -> new Request.ServerDefinition(in.readString());
-            case SHARD_WITH_DETAILS -> new Request.Shard();
+            case DIAGNOSTICS -> new StatusRequest.Diagnostics(readList(in, ByteReader::readString));
+            case READINESS -> new PeerRequest.Readiness(in.readLong());
+            case RELEASES -> new StatusRequest.Releases(readList(in, ByteReader::readString));
+            case ACTIVITY -> new StatusRequest.Activity();
+            case ADD_MEMBER -> new AdminRequest.AddMember(readMember(in));
+            case REMOVE_MEMBER -> new AdminRequest.RemoveMember(in.readString());
+            case REPLACE_VOTER -> new AdminRequest.ReplaceVoter(in.readString());
+            case RAISE_LEVEL -> new AdminRequest.RaiseLevel(in.readByte());
+            case MEMORY -> new StatusRequest.Memory();
+            case SERVER_DEFINITION -> new CatalogRequest.ServerDefinition(in.readString());
+            case SHARD_WITH_DETAILS -> new CatalogRequest.Shard();
             case CHANGE_SHARDS ->
-                new Request.ChangeShards(new ShardChange(
+                new AdminRequest.ChangeShards(new ShardChange(
                         EnumCodec.read(in, ShardChange.Kind.values(), "shard change"),
                         in.readString(),
                         FieldCodec.readList(in, ByteReader::readString),
                         in.readByte() != 0));
             case EXPORT ->
-                new Request.Export(in.readLong(), in.readLong(), FieldCodec.readOptional(in, ByteReader::readBytes));
-            case RECOVER -> new Request.Recover();
-            case PREVIEW_RECOVERY -> new Request.PreviewRecovery();
-            case PREVIEW_REMOVAL -> new Request.PreviewRemoval(in.readString());
-            case STARTING -> new Request.Starting(readMember(in));
-            case TRANSFER -> new Request.Transfer(in.readString());
-            case SNAPSHOT -> new Request.Snapshot(in.readString());
-            case BACKUP -> new Request.Backup();
-            case FETCH -> new Request.Fetch(in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
+                new AdminRequest.Export(
+                        in.readLong(), in.readLong(), FieldCodec.readOptional(in, ByteReader::readBytes));
+            case RECOVER -> new AdminRequest.Recover();
+            case PREVIEW_RECOVERY -> new AdminRequest.PreviewRecovery();
+            case PREVIEW_REMOVAL -> new AdminRequest.PreviewRemoval(in.readString());
+            case STARTING -> new PeerRequest.Starting(readMember(in));
+            case TRANSFER -> new AdminRequest.Transfer(in.readString());
+            case SNAPSHOT -> new AdminRequest.Snapshot(in.readString());
+            case BACKUP -> new StreamRequest.Backup();
+            case FETCH -> new PeerRequest.Fetch(in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
             case OPEN_STREAM -> readOpenStream(in);
-            case STREAM_CREDIT -> new Request.StreamCredit(in.readVarLong());
-            case CANCEL_STREAM -> new Request.CancelStream();
-            case WATCH_HISTORY -> new Request.WatchHistory();
+            case STREAM_CREDIT -> new StreamRequest.StreamCredit(in.readVarLong());
+            case CANCEL_STREAM -> new StreamRequest.CancelStream();
+            case WATCH_HISTORY -> new StreamRequest.WatchHistory();
             case TOKEN -> new Request.Token(in.readString());
             case STATUS, LEASE, SHARD -> throw new CorruptDataException(RETIRED);
         };
     }
 
-    private static void writeOpenStream(ByteWriter out, Request.OpenStream open) {
+    private static void writeOpenStream(ByteWriter out, StreamRequest.OpenStream open) {
         writeRequest(out, open.request());
         out.writeByte(open.needsValues() ? 1 : 0);
         writeOptional(out, open.filter(), (to, filter) -> {
@@ -459,7 +462,7 @@ public final class RequestCodec {
         out.writeVarLong(open.window());
     }
 
-    private static Request.OpenStream readOpenStream(ByteReader in) {
+    private static StreamRequest.OpenStream readOpenStream(ByteReader in) {
         RequestTag tag = EnumCodec.read(in, RequestTag.values(), "request");
         if (tag != RequestTag.KEYS
                 && tag != RequestTag.SUBSCRIBE
@@ -467,7 +470,7 @@ public final class RequestCodec {
                 && tag != RequestTag.BACKUP) {
             throw new CorruptDataException("a request of kind " + tag + " has no stream");
         }
-        return new Request.OpenStream(
+        return new StreamRequest.OpenStream(
                 readRequest(in, tag), in.readByte() != 0, readOptional(in, RequestCodec::readFilter), in.readVarLong());
     }
 
@@ -534,13 +537,13 @@ public final class RequestCodec {
         return new Request.AccessSample(keys);
     }
 
-    private static void writePeerIdentity(ByteWriter out, Request.PeerIdentity starting) {
+    private static void writePeerIdentity(ByteWriter out, PeerRequest.PeerIdentity starting) {
         writeMember(out, starting.self());
         out.writeLong(starting.incarnation());
         writeList(out, starting.members(), FieldCodec::writeMember);
     }
 
-    private static Request.PeerIdentity readPeerIdentity(ByteReader in) {
-        return new Request.PeerIdentity(readMember(in), in.readLong(), readList(in, FieldCodec::readMember));
+    private static PeerRequest.PeerIdentity readPeerIdentity(ByteReader in) {
+        return new PeerRequest.PeerIdentity(readMember(in), in.readLong(), readList(in, FieldCodec::readMember));
     }
 }

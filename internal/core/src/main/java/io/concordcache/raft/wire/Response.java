@@ -55,7 +55,7 @@ public sealed interface Response {
     }
 
     /**
-     * The response to a {@link Request.Probe}: a member's identity, log position and configuration.
+     * The response to a {@link PeerRequest.Probe}: a member's identity, log position and configuration.
      *
      * @param status the responding member's status
      * @param incarnation the responding member's incarnation
@@ -157,7 +157,7 @@ public sealed interface Response {
         }
     }
 
-    /** The identity of a member's log, and an index that it has reached. Pushed after a {@link Request.WatchHistory}. */
+    /** The identity of a member's log, and an index that it has reached. Pushed after a {@link StreamRequest.WatchHistory}. */
     record History(ClusterId clusterId, Epochs epochs, long index) implements Response {}
 
     /** A cache and its number of entries. */
@@ -323,7 +323,7 @@ public sealed interface Response {
     record Fragment(long totalBytes, Bytes bytes) implements Response {}
 
     /**
-     * The response to a {@link Request.Fetch}: one chunk of a snapshot file.
+     * The response to a {@link PeerRequest.Fetch}: one chunk of a snapshot file.
      *
      * @param length the size of the whole snapshot in bytes
      * @param members the latest committed configuration, as Ratis encodes it

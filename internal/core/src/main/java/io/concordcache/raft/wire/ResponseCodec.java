@@ -211,7 +211,7 @@ public final class ResponseCodec {
             EnumCodec.write(out, ResponseTag.CACHE_LIST);
             writeList(out, list.caches(), (to, cache) -> {
                 to.writeLong(cache.info().id());
-                CommandCodec.writeDefinition(to, cache.info().definition());
+                CoreValueCodec.writeDefinition(to, cache.info().definition());
                 to.writeVarLong(cache.size());
             });
             out.writeVarLong(list.index());
@@ -278,7 +278,7 @@ public final class ResponseCodec {
             out.writeVarLong(memory.bounds().peakBytes());
         } else if (response instanceof Response.ServerDefinition server) {
             EnumCodec.write(out, ResponseTag.SERVER_DEFINITION);
-            CommandCodec.writeDefinition(out, server.definition());
+            CoreValueCodec.writeDefinition(out, server.definition());
         } else if (response instanceof Response.Shard shard) {
             boolean hasDetails = !shard.state().details().equals(ShardState.Details.NONE);
             EnumCodec.write(out, hasDetails ? ResponseTag.SHARD_WITH_DETAILS : ResponseTag.SHARD);
@@ -376,7 +376,7 @@ public final class ResponseCodec {
                         readList(
                                 in,
                                 from -> new Response.SizedCache(
-                                        new CacheInfo(from.readLong(), CommandCodec.readDefinition(from)),
+                                        new CacheInfo(from.readLong(), CoreValueCodec.readDefinition(from)),
                                         from.readVarLong())),
                         in.readVarLong(),
                         in.readLong());
@@ -412,7 +412,7 @@ public final class ResponseCodec {
             case MEMORY ->
                 new Response.Memory(
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
-            case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
+            case SERVER_DEFINITION -> new Response.ServerDefinition(CoreValueCodec.readDefinition(in));
             case SHARD -> new Response.Shard(ShardCodec.readState(in), in.readLong());
             case SHARD_WITH_DETAILS ->
                 new Response.Shard(ShardCodec.readState(in).withDetails(RecoveryCodec.readDetails(in)), in.readLong());

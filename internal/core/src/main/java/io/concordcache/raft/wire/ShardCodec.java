@@ -149,11 +149,11 @@ final class ShardCodec {
 
     static void writeInfo(ByteWriter out, CacheInfo info) {
         out.writeLong(info.id());
-        CommandCodec.writeDefinition(out, info.definition());
+        CoreValueCodec.writeDefinition(out, info.definition());
     }
 
     static CacheInfo readInfo(ByteReader in) {
-        return new CacheInfo(in.readLong(), CommandCodec.readDefinition(in));
+        return new CacheInfo(in.readLong(), CoreValueCodec.readDefinition(in));
     }
 
     static void writeSlots(ByteWriter out, SlotSet slots) {

@@ -437,7 +437,7 @@ public final class SnapshotCodec {
         public void cache(CacheInfo info) throws IOException {
             begin(Tag.CACHE);
             content.writeLong(info.id());
-            CommandCodec.writeDefinition(content, info.definition());
+            CoreValueCodec.writeDefinition(content, info.definition());
             flushFor(info.id());
         }
 
@@ -506,11 +506,11 @@ public final class SnapshotCodec {
         public void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches)
                 throws IOException {
             begin(Tag.SOFT_LOCK);
-            CommandCodec.writeLockId(content, id);
+            CoreValueCodec.writeLockId(content, id);
             content.writeVarLong(deadlineMillis);
             content.writeVarLong(ttlMillis);
-            CommandCodec.writeSlots(content, slots);
-            CommandCodec.writeIds(content, caches);
+            CoreValueCodec.writeSlots(content, slots);
+            CoreValueCodec.writeIds(content, caches);
             flush();
         }
 
@@ -518,8 +518,8 @@ public final class SnapshotCodec {
         public void lockedPrefixes(LockId id, List<Slot> prefixes) throws IOException {
             if (version >= FeatureLevel.PREFIX_LOCKS) {
                 begin(Tag.LOCKED_PREFIXES);
-                CommandCodec.writeLockId(content, id);
-                CommandCodec.writeSlots(content, prefixes);
+                CoreValueCodec.writeLockId(content, id);
+                CoreValueCodec.writeSlots(content, prefixes);
                 flush();
             }
         }
@@ -535,7 +535,7 @@ public final class SnapshotCodec {
         @Override
         public void endedLock(LockId id, long forgetAtMillis) throws IOException {
             begin(Tag.ENDED_LOCK);
-            CommandCodec.writeLockId(content, id);
+            CoreValueCodec.writeLockId(content, id);
             content.writeVarLong(forgetAtMillis);
             flush();
         }
@@ -610,7 +610,7 @@ public final class SnapshotCodec {
             switch (EnumCodec.read(record, Tag.values(), "snapshot record")) {
                 case SESSION -> into.session(readClient(record), record.readVarLong(), record.readVarLong());
                 case OUTCOMES -> into.outcomes(readClient(record), record.readVarLong(), readOutcomes(record));
-                case CACHE -> into.cache(new CacheInfo(record.readLong(), CommandCodec.readDefinition(record)));
+                case CACHE -> into.cache(new CacheInfo(record.readLong(), CoreValueCodec.readDefinition(record)));
                 case LOCK -> into.lock(record.readLong(), record.readBytes(), record.readLong(), record.readVarLong());
                 case ENTRY -> readEntry(record, into);
                 case LEASE -> into.lease(record.readString(), record.readVarLong());
@@ -621,13 +621,13 @@ public final class SnapshotCodec {
                 case LAST_WRITE -> into.lastWrite(record.readLong(), record.readBytes(), record.readLong());
                 case SOFT_LOCK ->
                     into.softLock(
-                            CommandCodec.readLockId(record),
+                            CoreValueCodec.readLockId(record),
                             record.readVarLong(),
                             record.readVarLong(),
-                            CommandCodec.readSlots(record),
-                            CommandCodec.readIds(record));
+                            CoreValueCodec.readSlots(record),
+                            CoreValueCodec.readIds(record));
                 case CONTENDED -> into.contended(record.readLong(), record.readBytes());
-                case ENDED_LOCK -> into.endedLock(CommandCodec.readLockId(record), record.readVarLong());
+                case ENDED_LOCK -> into.endedLock(CoreValueCodec.readLockId(record), record.readVarLong());
                 case LEVEL -> into.level(readLevel(record), record.readLong());
                 case ABSENT_KEY -> into.absentKey((int) record.readVarLong(), record.readLong());
                 case SHARD -> into.shard(ShardCodec.readIdentity(record));
@@ -637,7 +637,7 @@ public final class SnapshotCodec {
                 case WRITE_TIMES -> into.writeTimes(record.readLong(), record.readBytes());
                 case PREFIX_FLOOR -> into.prefixFloor(record.readLong(), record.readBytes(), record.readLong());
                 case LOCKED_PREFIXES ->
-                    into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
+                    into.lockedPrefixes(CoreValueCodec.readLockId(record), CoreValueCodec.readSlots(record));
                 case VERSION_FLOOR ->
                     into.versionFloor(record.readLong(), record.readBytes(), record.readLong(), record.readVarLong());
                 case EPOCHS -> {

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * Limits a change stream to the log entries that have changes of some kinds.
  *
- * @param streamId a random number that names the stream in a {@link Request.Progress}
+ * @param streamId a random number that names the stream in a {@link StreamRequest.Progress}
  * @param countsEvictions whether evictions are sent as a {@link Response.Evicted}
  */
 public record StreamFilter(long streamId, Set<Change.Kind> kinds, boolean countsEvictions) {

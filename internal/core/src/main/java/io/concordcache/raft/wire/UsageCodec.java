@@ -15,7 +15,7 @@ final class UsageCodec {
 
     private UsageCodec() {}
 
-    static void writeReport(ByteWriter out, Request.UsageReport report) {
+    static void writeReport(ByteWriter out, StatusRequest.UsageReport report) {
         out.writeVarLong(report.nearReads().size());
         new TreeMap<>(report.nearReads()).forEach((cacheId, reads) -> {
             out.writeLong(cacheId);
@@ -24,16 +24,16 @@ final class UsageCodec {
         FieldCodec.writeList(out, report.roles(), UsageCodec::writeRole);
     }
 
-    static Request.UsageReport readReport(ByteReader in) {
+    static StatusRequest.UsageReport readReport(ByteReader in) {
         Map<Long, ReadCounts> nearReads = new HashMap<>();
-        for (int left = readSize(in, Request.UsageReport.MAX_ITEMS); left > 0; left--) {
+        for (int left = readSize(in, StatusRequest.UsageReport.MAX_ITEMS); left > 0; left--) {
             nearReads.put(in.readLong(), readReads(in));
         }
         List<RoleUse> roles = new ArrayList<>();
-        for (int left = readSize(in, Request.UsageReport.MAX_ITEMS); left > 0; left--) {
+        for (int left = readSize(in, StatusRequest.UsageReport.MAX_ITEMS); left > 0; left--) {
             roles.add(readRole(in));
         }
-        return new Request.UsageReport(nearReads, roles);
+        return new StatusRequest.UsageReport(nearReads, roles);
     }
 
     static void writeUsage(ByteWriter out, MemberUsage usage) {

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LogEntry;
@@ -21,7 +22,11 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Secret;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -178,7 +183,7 @@ class GrantsTest {
         Grants grants =
                 grants("# who may what", "token  job   read,write  orders-*", "", "  sha256 job " + hash(TEXT) + "  ");
         CallerIdentity job = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT));
-        assertPasses(grants, job, read(7), append(put(7)), new Request.Caches());
+        assertPasses(grants, job, read(7), append(put(7)), new CatalogRequest.Caches());
         assertRefused(grants, job, read(8), Reason.FORBIDDEN, "token job lacks role 'read' on cache 'users'");
         CallerIdentity other = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
@@ -220,8 +225,8 @@ class GrantsTest {
     void aCallerWithoutRolesMayOnlyProbe() {
         Grants grants = grants("certificate a read nothing");
         CallerIdentity nobody = certified("b");
-        assertPasses(grants, nobody, new Request.Probe(null));
-        for (Request request : List.of(new Request.Caches(), new Request.Status(), new Request.Fence())) {
+        assertPasses(grants, nobody, new PeerRequest.Probe(null));
+        for (Request request : List.of(new CatalogRequest.Caches(), new StatusRequest.Status(), new Request.Fence())) {
             assertRefused(grants, nobody, request, Reason.FORBIDDEN, "CN=b has no role");
             assertPasses(grants, certified("a"), request);
         }
@@ -232,12 +237,13 @@ class GrantsTest {
     void creationIsCheckedByNameAndClusterAdministrationNeedsAdminOnAllCaches() {
         Grants grants =
                 grants("certificate some admin orders-*", "certificate all admin *", "certificate rw read,write *");
-        Request create = append(new Command.CreateCache(CacheDefinition.named("orders-us")));
-        Request remove = new Request.RemoveMember("m");
-        assertPasses(grants, certified("some"), create, append(new Command.DestroyCache(7)));
-        assertPasses(grants, certified("all"), create, append(new Command.DestroyCache(8)), remove);
+        Request create = append(new ControlCommand.CreateCache(CacheDefinition.named("orders-us")));
+        Request remove = new AdminRequest.RemoveMember("m");
+        assertPasses(grants, certified("some"), create, append(new ControlCommand.DestroyCache(7)));
+        assertPasses(grants, certified("all"), create, append(new ControlCommand.DestroyCache(8)), remove);
         assertRefused(grants, certified("some"), remove, Reason.FORBIDDEN, "'admin' on all caches");
-        assertRefused(grants, certified("some"), append(new Command.DestroyCache(8)), Reason.FORBIDDEN, "'admin'");
+        assertRefused(
+                grants, certified("some"), append(new ControlCommand.DestroyCache(8)), Reason.FORBIDDEN, "'admin'");
         assertRefused(grants, certified("rw"), create, Reason.FORBIDDEN, "'admin' on cache 'orders-us'");
         assertRefused(grants, certified("rw"), remove, Reason.FORBIDDEN, "'admin'");
         assertRefused(grants, certified("all"), append(put(8)), Reason.FORBIDDEN, "'write'");
@@ -265,7 +271,7 @@ class GrantsTest {
         assertRefused(
                 grants,
                 new CallerIdentity(new PeerCertificate("CN=\nroot", List.of("evil\r\nhost")), null),
-                append(new Command.CreateCache(CacheDefinition.named("x\r\ny"))),
+                append(new ControlCommand.CreateCache(CacheDefinition.named("x\r\ny"))),
                 Reason.FORBIDDEN,
                 "\\u000D\\u000A");
     }

@@ -9,7 +9,9 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -18,6 +20,7 @@ import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.WriteCheck;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadCounts;
@@ -25,10 +28,15 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.ShardSamples;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -98,23 +106,26 @@ class NeedsTest {
         all.put(new Command.Batch(7, List.of()), List.of("WRITE 7"));
         all.put(new Command.Batch(7, List.of(PUT)), List.of("WRITE 7"));
         all.put(new Command.Clear(7), List.of("WRITE 7"));
-        all.put(new Command.CreateCache(CacheDefinition.named("orders")), List.of("ADMIN orders"));
+        all.put(new ControlCommand.CreateCache(CacheDefinition.named("orders")), List.of("ADMIN orders"));
         CacheDefinition orders = CacheDefinition.named("orders");
         all.put(
-                new Command.CreateCache(Amendment.next(new CacheInfo(7, orders), orders, orders, "an operator")),
+                new ControlCommand.CreateCache(Amendment.next(new CacheInfo(7, orders), orders, orders, "an operator")),
                 List.of("ADMIN orders"));
-        all.put(new Command.DestroyCache(7), List.of("ADMIN 7"));
-        all.put(new Command.Tick(), List.of("any"));
+        all.put(new ControlCommand.DestroyCache(7), List.of("ADMIN 7"));
+        all.put(new ControlCommand.Tick(), List.of("any"));
         all.put(new Command.LockKey(7, KEY, 1), List.of("WRITE 7", "READ 7"));
         all.put(new Command.UnlockKey(7, KEY, 1), List.of("WRITE 7"));
-        all.put(new Command.Register(), List.of("any"));
-        all.put(new Command.RenewLease("m", 1, 1), List.of("member"));
-        all.put(new Command.SoftLock(LOCK, 1, List.of(SLOT), List.of(8L)), List.of("any", "WRITE 7", "WRITE 8"));
+        all.put(new ControlCommand.Register(), List.of("any"));
+        all.put(new ControlCommand.RenewLease("m", 1, 1), List.of("member"));
         all.put(
-                new Command.SoftUnlock(LOCK, List.of(new Command.Fill(SLOT, KEY)), List.of(new Slot(8, KEY))),
+                new SoftLockCommand.SoftLock(LOCK, 1, List.of(SLOT), List.of(8L)),
                 List.of("any", "WRITE 7", "WRITE 8"));
         all.put(
-                new Command.SoftLock(
+                new SoftLockCommand.SoftUnlock(
+                        LOCK, List.of(new SoftLockCommand.Fill(SLOT, KEY)), List.of(new Slot(8, KEY))),
+                List.of("any", "WRITE 7", "WRITE 8"));
+        all.put(
+                new SoftLockCommand.SoftLock(
                         LOCK,
                         1,
                         List.of(),
@@ -123,14 +134,15 @@ class NeedsTest {
                         List.of(new WriteCheck(SLOT, false, 1))),
                 List.of("any", "WRITE 8", "WRITE 7"));
         all.put(
-                new Command.SoftUnlock(LOCK, List.of(), List.of(), List.of(new Command.VersionFloor(SLOT, 1, 1))),
+                new SoftLockCommand.SoftUnlock(
+                        LOCK, List.of(), List.of(), List.of(new SoftLockCommand.VersionFloor(SLOT, 1, 1))),
                 List.of("any", "WRITE 7"));
-        all.put(new Command.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
-        all.put(new Command.BeginUpdate(7, new LockId(1, 1), 1, true, List.of()), List.of("WRITE 7"));
-        all.put(new Command.EndUpdate(7, new LockId(1, 1), true, List.of()), List.of("WRITE 7"));
-        all.put(new Command.FenceLoads(7), List.of("WRITE 7"));
-        all.put(new Command.SetLevel(2), List.of("member"));
-        all.put(new Command.Invalidate(SLOT), List.of("WRITE 7"));
+        all.put(new LoadCommand.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
+        all.put(new SoftLockCommand.BeginUpdate(7, new LockId(1, 1), 1, true, List.of()), List.of("WRITE 7"));
+        all.put(new SoftLockCommand.EndUpdate(7, new LockId(1, 1), true, List.of()), List.of("WRITE 7"));
+        all.put(new LoadCommand.FenceLoads(7), List.of("WRITE 7"));
+        all.put(new ControlCommand.SetLevel(2), List.of("member"));
+        all.put(new LoadCommand.Invalidate(SLOT), List.of("WRITE 7"));
         for (ShardCommand step : ShardSamples.STEPS) {
             all.put(
                     new Command.Sharding(step),
@@ -144,12 +156,13 @@ class NeedsTest {
     private static Map<Request, List<String>> requests() {
         Map<Request, List<String>> all = new LinkedHashMap<>();
         Member member = Member.parse("a:1");
-        all.put(new Request.Probe(null), List.of());
-        all.put(new Request.Probe(new Request.PeerIdentity(member, 1, List.of())), List.of());
-        all.put(new Request.Position("a"), List.of("member"));
+        all.put(new PeerRequest.Probe(null), List.of());
+        all.put(new PeerRequest.Probe(new PeerRequest.PeerIdentity(member, 1, List.of())), List.of());
+        all.put(new PeerRequest.Position("a"), List.of("member"));
         all.put(
                 new Request.Append(
-                        new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT, new Command.DestroyCache(8))), "a"),
+                        new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT, new ControlCommand.DestroyCache(8))),
+                        "a"),
                 List.of("WRITE 7", "ADMIN 8"));
         all.put(new Request.Read(7, List.of(KEY), ReadLevel.EVENTUAL, 0), List.of("READ 7"));
         all.put(new Request.ResumableLease("client", 0, 0, new Request.AccessSample(Map.of())), List.of("any"));
@@ -158,54 +171,55 @@ class NeedsTest {
         all.put(new Request.InvalidationAck(1, 1, false), List.of());
         all.put(new Request.AccessSample(Map.of(7L, List.of(KEY))), List.of("any", "READ 7"));
         all.put(new Request.Fence(), List.of("any"));
-        all.put(new Request.Caches(), List.of("any"));
-        all.put(new Request.CachesProbe(7), List.of("any"));
+        all.put(new CatalogRequest.Caches(), List.of("any"));
+        all.put(new CatalogRequest.CachesProbe(7), List.of("any"));
         all.put(new Request.Relay("b:1"), List.of("any"));
-        all.put(new Request.Keys(7, ReadLevel.EVENTUAL, 0), List.of("READ 7"));
-        all.put(new Request.Subscribe(7), List.of("READ 7"));
-        all.put(new Request.Resume(7, null), List.of("READ 7"));
-        all.put(new Request.Watch(List.of(7L)), List.of("member"));
-        all.put(new Request.ReadChanges(7, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null), List.of("member"));
-        all.put(new Request.Progress(7, 12, 1000), List.of("any"));
-        all.put(new Request.Status(), List.of("any"));
-        all.put(new Request.Releases(List.of("m")), List.of("any"));
-        all.put(new Request.AddMember(member), List.of("cluster"));
-        all.put(new Request.RemoveMember("a"), List.of("cluster"));
-        all.put(new Request.Transfer("a"), List.of("cluster"));
+        all.put(new StreamRequest.Keys(7, ReadLevel.EVENTUAL, 0), List.of("READ 7"));
+        all.put(new StreamRequest.Subscribe(7), List.of("READ 7"));
+        all.put(new StreamRequest.Resume(7, null), List.of("READ 7"));
+        all.put(new StreamRequest.Watch(List.of(7L)), List.of("member"));
+        all.put(new StreamRequest.ReadChanges(7, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null), List.of("member"));
+        all.put(new StreamRequest.Progress(7, 12, 1000), List.of("any"));
+        all.put(new StatusRequest.Status(), List.of("any"));
+        all.put(new StatusRequest.Releases(List.of("m")), List.of("any"));
+        all.put(new AdminRequest.AddMember(member), List.of("cluster"));
+        all.put(new AdminRequest.RemoveMember("a"), List.of("cluster"));
+        all.put(new AdminRequest.Transfer("a"), List.of("cluster"));
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
-        all.put(new Request.Memory(), List.of("any"));
-        all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
-        all.put(new Request.AbsenceCause(7, Bytes.EMPTY), List.of("READ 7"));
-        all.put(new Request.Readiness(7), List.of("member"));
+        all.put(new StatusRequest.Memory(), List.of("any"));
+        all.put(new StatusRequest.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
+        all.put(new StatusRequest.AbsenceCause(7, Bytes.EMPTY), List.of("READ 7"));
+        all.put(new PeerRequest.Readiness(7), List.of("member"));
         all.put(new Request.PreferLeader(), List.of("any"));
-        all.put(new Request.SomeCaches(List.of("orders"), List.of(7L)), List.of("any"));
-        all.put(new Request.SomeCachesProbe(List.of(7L), 1), List.of("any"));
-        all.put(new Request.Introduction("c", "0.7.0", List.of()), List.of("any"));
-        all.put(new Request.Diagnostics(List.of("m")), List.of("any"));
-        all.put(new Request.Usage(), List.of("member"));
+        all.put(new CatalogRequest.SomeCaches(List.of("orders"), List.of(7L)), List.of("any"));
+        all.put(new CatalogRequest.SomeCachesProbe(List.of(7L), 1), List.of("any"));
+        all.put(new StatusRequest.Introduction("c", "0.7.0", List.of()), List.of("any"));
+        all.put(new StatusRequest.Diagnostics(List.of("m")), List.of("any"));
+        all.put(new StatusRequest.Usage(), List.of("member"));
         all.put(
-                new Request.UsageReport(Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),
+                new StatusRequest.UsageReport(
+                        Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),
                 List.of("any", "READ 7", "READ r"));
-        all.put(new Request.Activity(), List.of("any"));
-        all.put(new Request.ServerDefinition("c"), List.of("any"));
-        all.put(new Request.RaiseLevel(2), List.of("cluster"));
+        all.put(new StatusRequest.Activity(), List.of("any"));
+        all.put(new CatalogRequest.ServerDefinition("c"), List.of("any"));
+        all.put(new AdminRequest.RaiseLevel(2), List.of("cluster"));
         all.put(
-                new Request.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
+                new AdminRequest.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
                 List.of("cluster"));
-        all.put(new Request.Shard(), List.of("any"));
-        all.put(new Request.Export(-7, 1, null), List.of("cluster"));
-        all.put(new Request.Recover(), List.of("cluster"));
-        all.put(new Request.PreviewRecovery(), List.of("cluster"));
-        all.put(new Request.PreviewRemoval("a"), List.of("cluster"));
-        all.put(new Request.OpenStream(new Request.Backup(), true, null, 1), List.of("cluster"));
-        all.put(new Request.StreamCredit(1), List.of());
-        all.put(new Request.CancelStream(), List.of());
-        all.put(new Request.WatchHistory(), List.of());
-        all.put(new Request.Starting(member), List.of("cluster"));
-        all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
-        all.put(new Request.Snapshot("a"), List.of("cluster"));
-        all.put(new Request.Backup(), List.of("cluster"));
-        all.put(new Request.Fetch(0, -1, -1, 0), List.of("member"));
+        all.put(new CatalogRequest.Shard(), List.of("any"));
+        all.put(new AdminRequest.Export(-7, 1, null), List.of("cluster"));
+        all.put(new AdminRequest.Recover(), List.of("cluster"));
+        all.put(new AdminRequest.PreviewRecovery(), List.of("cluster"));
+        all.put(new AdminRequest.PreviewRemoval("a"), List.of("cluster"));
+        all.put(new StreamRequest.OpenStream(new StreamRequest.Backup(), true, null, 1), List.of("cluster"));
+        all.put(new StreamRequest.StreamCredit(1), List.of());
+        all.put(new StreamRequest.CancelStream(), List.of());
+        all.put(new StreamRequest.WatchHistory(), List.of());
+        all.put(new PeerRequest.Starting(member), List.of("cluster"));
+        all.put(new AdminRequest.ReplaceVoter("a"), List.of("cluster"));
+        all.put(new AdminRequest.Snapshot("a"), List.of("cluster"));
+        all.put(new StreamRequest.Backup(), List.of("cluster"));
+        all.put(new PeerRequest.Fetch(0, -1, -1, 0), List.of("member"));
         all.put(new Request.Token("a token of some length"), List.of());
         return all;
     }
@@ -215,7 +229,7 @@ class NeedsTest {
         commands()
                 .forEach((command, expected) ->
                         assertThat(needs(command::needs)).as(command.toString()).isEqualTo(expected));
-        assertThat(kinds(commands().keySet())).isEqualTo(Set.of(Command.class.getPermittedSubclasses()));
+        assertThat(kinds(commands().keySet())).isEqualTo(Set.copyOf(ShardSamples.casesOf(Command.class)));
     }
 
     @Test
@@ -223,7 +237,7 @@ class NeedsTest {
         requests()
                 .forEach((request, expected) ->
                         assertThat(needs(request::needs)).as(request.toString()).isEqualTo(expected));
-        assertThat(kinds(requests().keySet())).isEqualTo(Set.of(Request.class.getPermittedSubclasses()));
+        assertThat(kinds(requests().keySet())).isEqualTo(Set.copyOf(ShardSamples.casesOf(Request.class)));
     }
 
     private static Set<Class<?>> kinds(Set<?> samples) {
@@ -237,7 +251,7 @@ class NeedsTest {
     void memberOnlyRequestsAreDeniedToAdministrators() {
         List<Request> all = new ArrayList<>(requests().keySet());
         commands().keySet().stream()
-                .filter(command -> !(command instanceof Command.Register))
+                .filter(command -> !(command instanceof ControlCommand.Register))
                 .forEach(command ->
                         all.add(new Request.Append(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(command)), "")));
         Grants grants = GrantsTest.grants("certificate boss read,write,admin *");
@@ -246,9 +260,9 @@ class NeedsTest {
                 .toList();
         assertThat(closed)
                 .hasSize(8)
-                .anyMatch(request -> request instanceof Request.Position)
-                .anyMatch(request -> request instanceof Request.Fetch)
+                .anyMatch(request -> request instanceof PeerRequest.Position)
+                .anyMatch(request -> request instanceof PeerRequest.Fetch)
                 .anyMatch(request -> request instanceof Request.Append append
-                        && append.entry().commands().get(0) instanceof Command.RenewLease);
+                        && append.entry().commands().get(0) instanceof ControlCommand.RenewLease);
     }
 }

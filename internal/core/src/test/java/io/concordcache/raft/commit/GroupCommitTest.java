@@ -9,12 +9,14 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -45,7 +47,7 @@ import org.junit.jupiter.api.Test;
 class GroupCommitTest {
     private static final long CACHE = 1;
     private static final Slot SLOT = new Slot(CACHE, Bytes.EMPTY);
-    private static final Command TICK = new Command.Tick();
+    private static final Command TICK = new ControlCommand.Tick();
     private static final Duration LONG = Duration.ofSeconds(30);
 
     /** Accepts entries and holds back their responses; those to registrations only on request. */
@@ -417,7 +419,8 @@ class GroupCommitTest {
     @Test
     void onlyTheStoreRegisters() {
         GroupCommit commit = commit(LONG);
-        assertThatThrownBy(() -> commit.submit(new Command.Register(), 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> commit.submit(new ControlCommand.Register(), 1))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -629,18 +632,19 @@ class GroupCommitTest {
     @Test
     void aSoftLockDoesNotQueueBehindOtherCommands() {
         WritePipeline writes = pipeline();
-        Command lock = new Command.SoftLock(new LockId(1, 1), 1_000, List.of(), List.of());
+        Command lock = new SoftLockCommand.SoftLock(new LockId(1, 1), 1_000, List.of(), List.of());
         List.of(TICK, TICK, lock).forEach(writes::submit);
 
         assertThat(log.entries).extracting(LogEntry::commands).containsExactly(List.of(TICK), List.of(lock));
     }
 
     private static Command lock(long number) {
-        return new Command.SoftLock(new LockId(1, number), 1_000, List.of(), List.of());
+        return new SoftLockCommand.SoftLock(new LockId(1, number), 1_000, List.of(), List.of());
     }
 
     private static Command unlock(long number) {
-        return new Command.SoftUnlock(new LockId(1, number), List.of(new Command.Fill(SLOT, Bytes.EMPTY)), List.of());
+        return new SoftLockCommand.SoftUnlock(
+                new LockId(1, number), List.of(new SoftLockCommand.Fill(SLOT, Bytes.EMPTY)), List.of());
     }
 
     /** Executes a command on another thread, which stops waiting once the command is queued or sent. */

@@ -28,7 +28,7 @@ class EvictionHistoryTest {
     void anEvictionExplainsAnAbsenceOnlyUntilTheKeyIsWritten() {
         for (Runnable write : List.<Runnable>of(
                 () -> put(region),
-                () -> client.one(new Command.Invalidate(new Slot(region, KEY))),
+                () -> client.one(new LoadCommand.Invalidate(new Slot(region, KEY))),
                 () -> client.one(new Command.Clear(region)))) {
             putAndEvict(region);
             assertThat(cause(region)).isEqualTo(Change.Kind.EVICTED);

@@ -23,7 +23,7 @@ class ExactExpiryTest {
     private long version;
 
     private void putEntry(int level, CacheDefinition definition) {
-        client.one(new Command.SetLevel(level));
+        client.one(new ControlCommand.SetLevel(level));
         cache = client.create(definition);
         version = client.put(cache, "k", "read").afterVersion();
     }
@@ -62,7 +62,7 @@ class ExactExpiryTest {
     @ValueSource(booleans = {false, true})
     void anEarlierLoadFenceNeitherIsNorHidesARemoval(boolean isEvicted) {
         putEntry(4, ACCESSED);
-        client.one(new Command.FenceLoads(cache, List.of(bytes("k"))));
+        client.one(new LoadCommand.FenceLoads(cache, List.of(bytes("k"))));
         client.clock += 60_000;
         evict(isEvicted ? "k" : "other");
         assertThat(extendsAfterAPut()).isEqualTo(!isEvicted);
@@ -84,11 +84,13 @@ class ExactExpiryTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void partitionsFollowAChangedRule(int level, @TempDir Path directory) throws IOException {
-        client.one(new Command.SetLevel(4));
+        client.one(new ControlCommand.SetLevel(4));
         cache = client.create(CacheDefinition.named("c").withPartitioned(true));
         long id = Partition.idOf(cache);
         SingleClientDriver added = new SingleClientDriver();
-        added.apply(new Command.SetLevel(level), new Command.Sharding(new ShardCommand.Fence(1, Topology.HOME + 1, 1)));
+        added.apply(
+                new ControlCommand.SetLevel(level),
+                new Command.Sharding(new ShardCommand.Fence(1, Topology.HOME + 1, 1)));
         CacheState home = client.machine.state();
         for (CacheDefinition next : List.of(CacheDefinition.named("c"), ACCESSED, CacheDefinition.named("c"))) {
             client.create(Amendment.next(home.cache(cache), next, next, "a test"));

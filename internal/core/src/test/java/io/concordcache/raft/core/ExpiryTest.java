@@ -41,10 +41,10 @@ class ExpiryTest {
         client.put(cache, "k", "1", 10);
         assertThat(client.machine.state().nextDeadline()).isEqualTo(1_010);
         client.clock = 1_009;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(get(cache, "k")).isNotNull();
         client.clock = 1_010;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(get(cache, "k")).isNull();
         assertThat(client.kinds()).containsExactly(Change.Kind.CREATED, Change.Kind.EXPIRED);
         assertThat(client.machine.state().nextDeadline()).isEqualTo(Expiry.NEVER);
@@ -65,7 +65,7 @@ class ExpiryTest {
         long cache = eternal();
         client.put(cache, "k", "1", 10);
         client.clock = 1_010;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         client.clock = 500;
         assertThat(touch(cache, Expiry.ETERNAL).existed()).isFalse();
         assertThat(get(cache, "k")).isNull();
@@ -148,13 +148,13 @@ class ExpiryTest {
         client.apply(puts.toArray(new Command[0]));
         client.changes.clear();
         client.clock += 100;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(client.changes).hasSize(CacheMachine.EXPIRED_PER_LOG_ENTRY);
         assertThat(client.machine.state().size(cache)).isEqualTo(5);
         for (Bytes key : client.machine.state().keys(cache)) {
             assertThat(client.machine.state().get(cache, key)).isNull();
         }
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(client.machine.state().size(cache)).isZero();
         assertThat(client.changes)
                 .isSortedAccordingTo((a, b) ->

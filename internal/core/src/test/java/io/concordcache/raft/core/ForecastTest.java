@@ -22,7 +22,7 @@ class ForecastTest {
 
     ForecastTest() {
         client = ClientId.of(append(LogEntry.registration(millis)).get(0).afterVersion());
-        cacheId = write(new Command.CreateCache(CacheDefinition.named("cache")))
+        cacheId = write(new ControlCommand.CreateCache(CacheDefinition.named("cache")))
                 .get(0)
                 .afterVersion();
     }
@@ -105,7 +105,7 @@ class ForecastTest {
     void anInterveningWriteBreaksTheChain() {
         for (int ahead = 0; ahead < 5; ahead++) {
             LogEntry twice =
-                    entry(Collections.nCopies(ahead, new Command.Tick()).toArray(Command[]::new));
+                    entry(Collections.nCopies(ahead, new ControlCommand.Tick()).toArray(Command[]::new));
             append(twice);
             append(twice);
             for (int between = 1; between < 8; between++) {

@@ -26,7 +26,7 @@ class GuardedLoadTest {
 
     @BeforeEach
     void raiseLevel() {
-        assertThat(client.one(new Command.SetLevel(2)).held()).isTrue();
+        assertThat(client.one(new ControlCommand.SetLevel(2)).held()).isTrue();
     }
 
     private long now() {
@@ -61,7 +61,7 @@ class GuardedLoadTest {
             Random random = new Random(seed);
             SingleClientDriver subject = new SingleClientDriver();
             long id = subject.create(CacheDefinition.named("c"));
-            subject.one(new Command.SetLevel(2));
+            subject.one(new ControlCommand.SetLevel(2));
             Map<String, Long> written = new HashMap<>();
             long cleared = subject.machine.state().lastStamp();
             List<Long> stamps = new ArrayList<>(List.of(cleared - 1));
@@ -77,7 +77,7 @@ class GuardedLoadTest {
                     subject.write(
                             id, key, Condition.ANY, action < 11 ? Mutation.EVICT : new Mutation.Touch(Expiry.after(0)));
                 } else if (action == 13) {
-                    subject.one(random.nextBoolean() ? new Command.Clear(id) : new Command.FenceLoads(id));
+                    subject.one(random.nextBoolean() ? new Command.Clear(id) : new LoadCommand.FenceLoads(id));
                     cleared = subject.machine.state().lastStamp();
                 } else if (step % 50 == 0) {
                     subject = restored(subject, directory);
@@ -176,7 +176,7 @@ class GuardedLoadTest {
     void raisingTheLevelAgainRefusesNoLoad() {
         long began = now();
 
-        assertThat(client.one(new Command.SetLevel(2)).held()).isFalse();
+        assertThat(client.one(new ControlCommand.SetLevel(2)).held()).isFalse();
         assertThat(stores("k", began)).isTrue();
     }
 }

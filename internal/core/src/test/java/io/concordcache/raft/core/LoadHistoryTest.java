@@ -17,7 +17,7 @@ class LoadHistoryTest {
 
     @BeforeEach
     void raiseLevel() {
-        client.one(new Command.SetLevel(FeatureLevel.LATEST));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.LATEST));
     }
 
     private long now() {
@@ -54,11 +54,11 @@ class LoadHistoryTest {
                 case 0 -> client.write(cache, "k", Condition.ANY, PUT);
                 case 1 -> client.write(cache, "k", Condition.ANY, Mutation.REMOVE);
                 case 2 -> client.one(new Command.Clear(cache));
-                case 3 -> client.one(new Command.FenceLoads(cache, List.of(key)));
+                case 3 -> client.one(new LoadCommand.FenceLoads(cache, List.of(key)));
                 case 4 ->
                     client.apply(
-                            new Command.BeginUpdate(cache, lock, 1000, true, List.of(key)),
-                            new Command.EndUpdate(cache, lock, true, List.of()));
+                            new SoftLockCommand.BeginUpdate(cache, lock, 1000, true, List.of(key)),
+                            new SoftLockCommand.EndUpdate(cache, lock, true, List.of()));
                 case 5, 6, 7, 8 -> client.write(cache, "k", Condition.ANY, Mutation.EVICT);
                 default -> client.clock += random.nextInt(20);
             }

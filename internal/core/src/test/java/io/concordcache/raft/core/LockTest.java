@@ -86,9 +86,9 @@ class LockTest {
         client.put(cache, "k", "1", 10);
         lock(1_000);
         client.clock += 10;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(client.machine.state().get(cache, bytes("k"))).isNull();
-        assertThat(client.one(new Command.DestroyCache(cache)).held()).isTrue();
+        assertThat(client.one(new ControlCommand.DestroyCache(cache)).held()).isTrue();
     }
 
     @Test

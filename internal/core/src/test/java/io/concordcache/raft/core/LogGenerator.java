@@ -51,7 +51,7 @@ final class LogGenerator {
             steps.register(client);
         }
         steps.clock++;
-        steps.add(new Random(0), List.of(new Command.CreateCache(CacheDefinition.named("c0"))));
+        steps.add(new Random(0), List.of(new ControlCommand.CreateCache(CacheDefinition.named("c0"))));
         numbers.forEach(number -> steps.step(new Random(number * 0x9e37_79b9_7f4a_7c15L), repeats));
         return steps.entries;
     }
@@ -116,7 +116,7 @@ final class LogGenerator {
 
     private Command command(Random random) {
         if (random.nextInt(40) == 0) {
-            return new Command.SetLevel(FeatureLevel.PREFIX_LOCKS);
+            return new ControlCommand.SetLevel(FeatureLevel.PREFIX_LOCKS);
         }
         if (driver.state().level() >= FeatureLevel.PREFIX_LOCKS && random.nextInt(8) == 0) {
             return extendedLock(random);
@@ -127,19 +127,21 @@ final class LogGenerator {
         Bytes key = key(random.nextInt(4));
         return switch (random.nextInt(34)) {
             case 0 ->
-                new Command.CreateCache(new CacheDefinition(
+                new ControlCommand.CreateCache(new CacheDefinition(
                         "c" + random.nextInt(3),
                         new ExpiryRule(ruled(random), ruled(random), ruled(random)),
                         CacheDefinition.UNBOUNDED,
                         CacheDefinition.UNBOUNDED,
                         new TreeMap<>()));
             case 1 ->
-                random.nextInt(3) == 0 ? new Command.DestroyCache(cache(random)) : new Command.Clear(cache(random));
-            case 2 -> new Command.Tick();
+                random.nextInt(3) == 0
+                        ? new ControlCommand.DestroyCache(cache(random))
+                        : new Command.Clear(cache(random));
+            case 2 -> new ControlCommand.Tick();
             case 3, 4 -> new Command.LockKey(cache(random), key, random.nextInt(15));
             case 5 -> new Command.UnlockKey(cache(random), key, token(random));
             case 24, 25, 26 ->
-                new Command.SoftLock(
+                new SoftLockCommand.SoftLock(
                         lockId(random),
                         random.nextInt(40),
                         random.nextInt(4) == 0 ? List.of() : List.of(slot(random), slot(random)),
@@ -147,19 +149,19 @@ final class LogGenerator {
             case 27, 28, 29 -> {
                 Slot slot = slot(random);
                 Slot mark = slot(random);
-                yield new Command.SoftUnlock(
+                yield new SoftLockCommand.SoftUnlock(
                         lockId(random),
                         random.nextInt(3) == 0
                                 ? List.of()
-                                : List.of(new Command.Fill(slot, Bytes.wrap(new byte[random.nextInt(5)]))),
+                                : List.of(new SoftLockCommand.Fill(slot, Bytes.wrap(new byte[random.nextInt(5)]))),
                         random.nextInt(3) == 0 && !mark.equals(slot) ? List.of(mark) : List.of());
             }
             case 30, 31, 32 ->
-                new Command.PutFromLoad(
+                new LoadCommand.PutFromLoad(
                         slot(random),
                         driver.state().lastStamp() - ((long) random.nextInt(20) << 20),
                         Bytes.wrap(new byte[random.nextInt(5)]));
-            case 33 -> new Command.Invalidate(slot(random));
+            case 33 -> new LoadCommand.Invalidate(slot(random));
             case 6, 7, 8 -> {
                 long cache = cache(random);
                 LinkedHashSet<Integer> keys = new LinkedHashSet<>();
@@ -175,7 +177,7 @@ final class LogGenerator {
     }
 
     private Command extendedLock(Random random) {
-        return new Command.SoftLock(
+        return new SoftLockCommand.SoftLock(
                 lockId(random),
                 random.nextInt(20),
                 upTo(1, random, () -> slot(random)),
@@ -194,16 +196,17 @@ final class LogGenerator {
 
     private Command versioned(Random random) {
         if (random.nextInt(5) == 0) {
-            return new Command.SoftUnlock(
+            return new SoftLockCommand.SoftUnlock(
                     lockId(random),
                     List.of(),
                     List.of(),
                     upTo(
                             6,
                             random,
-                            () -> new Command.VersionFloor(slot(random), random.nextInt(5), random.nextInt(200))));
+                            () -> new SoftLockCommand.VersionFloor(
+                                    slot(random), random.nextInt(5), random.nextInt(200))));
         }
-        return new Command.PutFromLoad(
+        return new LoadCommand.PutFromLoad(
                 slot(random),
                 driver.state().lastStamp() + 1,
                 Bytes.wrap(new byte[random.nextInt(5)]),

@@ -25,7 +25,7 @@ class PrefixLockTest {
 
     @BeforeEach
     void createCache() {
-        client.one(new Command.SetLevel(FeatureLevel.PREFIX_LOCKS));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.PREFIX_LOCKS));
         cache = client.create(CacheDefinition.named("region"));
     }
 
@@ -38,7 +38,7 @@ class PrefixLockTest {
     }
 
     private Status load(String key, long began) {
-        return client.one(new Command.PutFromLoad(slot(key), began, bytes("value")))
+        return client.one(new LoadCommand.PutFromLoad(slot(key), began, bytes("value")))
                 .status();
     }
 
@@ -58,24 +58,24 @@ class PrefixLockTest {
                 bytes(prefix),
                 since,
                 Stream.of(suffixes).map(SingleClientDriver::bytes).toList());
-        return client.one(new Command.SoftLock(id, TTL, List.of(), List.of(), List.of(lock), List.of()));
+        return client.one(new SoftLockCommand.SoftLock(id, TTL, List.of(), List.of(), List.of(lock), List.of()));
     }
 
     private void lockKey(LockId id, String key) {
-        client.one(new Command.SoftLock(id, TTL, List.of(slot(key)), List.of()));
+        client.one(new SoftLockCommand.SoftLock(id, TTL, List.of(slot(key)), List.of()));
     }
 
     private void unlock(LockId id, String... filled) {
-        client.one(new Command.SoftUnlock(
+        client.one(new SoftLockCommand.SoftUnlock(
                 id,
                 Stream.of(filled)
-                        .map(key -> new Command.Fill(slot(key), bytes("new")))
+                        .map(key -> new SoftLockCommand.Fill(slot(key), bytes("new")))
                         .toList(),
                 List.of()));
     }
 
     private Outcome check(List<Slot> locked, List<WriteCheck> checks) {
-        return client.one(new Command.SoftLock(SECOND, TTL, locked, List.of(), List.of(), checks));
+        return client.one(new SoftLockCommand.SoftLock(SECOND, TTL, locked, List.of(), List.of(), checks));
     }
 
     /** Returns the patterns whose check fails; a trailing star stands for a prefix. */
@@ -175,7 +175,7 @@ class PrefixLockTest {
         assertThat(state.guardBytes(cache)).isPositive().isEqualTo(PutFromLoadValidator.PREFIX_FLOORS * bytesEach);
         assertThat(load("oldest", beforeOldest)).isEqualTo(Status.FAILED);
         assertThat(failing(afterOldest, "oldest", "100000")).containsExactly("100000");
-        client.one(new Command.FenceLoads(cache));
+        client.one(new LoadCommand.FenceLoads(cache));
         assertThat(state.footprint().guardBytes()).isZero();
     }
 
@@ -210,14 +210,14 @@ class PrefixLockTest {
         assertThat(check(List.of(slot("a")), List.of(missing)).status()).isEqualTo(Status.NO_CACHE);
         assertThat(load("a", now())).isEqualTo(Status.HELD);
 
-        client.one(new Command.DestroyCache(cache));
+        client.one(new ControlCommand.DestroyCache(cache));
         assertThat(lockPrefix(FIRST, "a", ALL).status()).isEqualTo(Status.NO_CACHE);
     }
 
     @Test
     void aCheckDisregardsOnlyTheKeysOfItsOwnLock() {
         check(List.of(slot("a1"), slot("b1")), List.of());
-        client.one(new Command.SoftLock(FIRST, TTL, List.of(slot("b1")), List.of()));
+        client.one(new SoftLockCommand.SoftLock(FIRST, TTL, List.of(slot("b1")), List.of()));
 
         assertThat(failing(now(), "a1", "a*", "b1", "b*")).containsExactly("b1", "b*");
     }

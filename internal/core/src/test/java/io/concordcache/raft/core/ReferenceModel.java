@@ -110,7 +110,7 @@ final class ReferenceModel {
             clear(clear.cacheId(), cache);
             return List.of(outcome(Outcome.Status.HELD));
         }
-        if (command instanceof Command.CreateCache create) {
+        if (command instanceof ControlCommand.CreateCache create) {
             for (Map.Entry<Long, Cache> of : caches.entrySet()) {
                 if (of.getValue().definition.name().equals(create.definition().name())) {
                     return List.of(new Outcome(Outcome.Status.FAILED, of.getKey(), null, of.getKey()));
@@ -120,30 +120,30 @@ final class ReferenceModel {
             caches.get(last).floor = last;
             return List.of(new Outcome(Outcome.Status.HELD, 0, null, last));
         }
-        if (command instanceof Command.DestroyCache destroy) {
+        if (command instanceof ControlCommand.DestroyCache destroy) {
             if (caches.remove(destroy.cacheId()) == null) {
                 return List.of(outcome(Outcome.Status.NO_CACHE));
             }
             changes.add(new Change(Change.Kind.DESTROYED, destroy.cacheId(), Bytes.EMPTY, null, null, last));
             return List.of(new Outcome(Outcome.Status.HELD, destroy.cacheId(), null, 0));
         }
-        if (command instanceof Command.Register) {
+        if (command instanceof ControlCommand.Register) {
             clients.put(new ClientId(0, last), now());
             return List.of(new Outcome(Outcome.Status.HELD, 0, null, last));
         }
-        if (command instanceof Command.SetLevel set) {
+        if (command instanceof ControlCommand.SetLevel set) {
             boolean raises = set.target() > level;
             level = Math.max(level, set.target());
             return List.of(outcome(raises ? Outcome.Status.HELD : Outcome.Status.FAILED));
         }
-        if (command instanceof Command.Tick) {
+        if (command instanceof ControlCommand.Tick) {
             return List.of(level < 3 ? outcome(Outcome.Status.HELD) : stamped(Outcome.Status.HELD));
         }
         if (command instanceof Command.LockKey lock) {
             Cache cache = caches.get(lock.cacheId());
             return List.of(cache == null ? outcome(Outcome.Status.NO_CACHE) : lock(cache, lock));
         }
-        if (command instanceof Command.RenewLease) {
+        if (command instanceof ControlCommand.RenewLease) {
             return List.of(outcome(Outcome.Status.HELD));
         }
         if (command instanceof Command.UnlockKey unlock) {
@@ -158,17 +158,17 @@ final class ReferenceModel {
             }
             return List.of(outcome(mine ? Outcome.Status.HELD : Outcome.Status.FAILED));
         }
-        if (command instanceof Command.SoftLock lock) {
+        if (command instanceof SoftLockCommand.SoftLock lock) {
             return List.of(softLock(lock));
         }
-        if (command instanceof Command.SoftUnlock unlock) {
+        if (command instanceof SoftLockCommand.SoftUnlock unlock) {
             return List.of(softUnlock(unlock));
         }
-        if (command instanceof Command.PutFromLoad put) {
+        if (command instanceof LoadCommand.PutFromLoad put) {
             Cache cache = caches.get(put.slot().cacheId());
             return List.of(cache == null ? outcome(Outcome.Status.NO_CACHE) : putFromLoad(cache, put));
         }
-        if (command instanceof Command.Invalidate invalidate) {
+        if (command instanceof LoadCommand.Invalidate invalidate) {
             Cache cache = caches.get(invalidate.slot().cacheId());
             if (cache == null) {
                 return List.of(outcome(Outcome.Status.NO_CACHE));
@@ -266,7 +266,7 @@ final class ReferenceModel {
         });
     }
 
-    private Outcome softLock(Command.SoftLock lock) {
+    private Outcome softLock(SoftLockCommand.SoftLock lock) {
         if (ended.containsKey(lock.id())) {
             return stamped(Outcome.Status.FAILED);
         }
@@ -315,7 +315,7 @@ final class ReferenceModel {
         }
     }
 
-    private Outcome softUnlock(Command.SoftUnlock unlock) {
+    private Outcome softUnlock(SoftLockCommand.SoftUnlock unlock) {
         Soft lock = soft.get(unlock.id());
         if (lock == null) {
             ended.values().removeIf(until -> until <= now());
@@ -328,14 +328,14 @@ final class ReferenceModel {
                 continue;
             }
             Bytes value = null;
-            for (Command.Fill fill : unlock.fills()) {
+            for (SoftLockCommand.Fill fill : unlock.fills()) {
                 value = fill.slot().equals(slot) ? fill.value() : value;
             }
             if (isSure(slot) && value != null) {
                 fill(slot, value);
             }
         }
-        for (Command.VersionFloor floor : unlock.floors()) {
+        for (SoftLockCommand.VersionFloor floor : unlock.floors()) {
             Slot slot = floor.slot();
             Cache cache = caches.get(slot.cacheId());
             if (cache != null) {
@@ -406,7 +406,7 @@ final class ReferenceModel {
                 });
     }
 
-    private Outcome putFromLoad(Cache cache, Command.PutFromLoad put) {
+    private Outcome putFromLoad(Cache cache, LoadCommand.PutFromLoad put) {
         Slot slot = put.slot();
         if (holders(slot) > 0 || isCovered(slot)) {
             return stamped(Outcome.Status.LOCKED);

@@ -27,7 +27,7 @@ class RegionTtlTest {
 
     private static long ttlOfLoad(SingleClientDriver through, long cacheId, String key) {
         CacheState state = through.machine.state();
-        through.one(new Command.PutFromLoad(new Slot(cacheId, bytes(key)), state.lastStamp() + 1, bytes("v")));
+        through.one(new LoadCommand.PutFromLoad(new Slot(cacheId, bytes(key)), state.lastStamp() + 1, bytes("v")));
         return state.get(cacheId, bytes(key)).expiresAtMillis() - Stamp.millis(state.lastStamp());
     }
 
@@ -36,7 +36,7 @@ class RegionTtlTest {
         long region = createAndChange("hibernate:items");
         assertThat(ttlOfLoad(client, region, "as 0.2.0")).isEqualTo(60_000);
 
-        client.one(new Command.SetLevel(FeatureLevel.REGION_TTL));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.REGION_TTL));
         assertThat(ttlOfLoad(client, region, "raised")).isEqualTo(5_000);
         client.one(new Command.Clear(region));
         assertThat(ttlOfLoad(client, region, "cleared")).isEqualTo(5_000);
@@ -47,7 +47,7 @@ class RegionTtlTest {
 
     @Test
     void aLoadOfAnUnchangedEternalValueGetsTheFirstTtl() {
-        client.one(new Command.SetLevel(FeatureLevel.REGION_TTL));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.REGION_TTL));
         long region = client.create(CacheDefinition.named("hibernate:items"));
         assertThat(ttlOfLoad(client, region, "k")).isGreaterThan(1_000_000);
         CacheDefinition next = expiring("hibernate:items", 5_000);
@@ -57,7 +57,7 @@ class RegionTtlTest {
 
     @Test
     void otherCachesKeepTheirFirstRule() {
-        client.one(new Command.SetLevel(FeatureLevel.REGION_TTL));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.REGION_TTL));
         assertThat(ttlOfLoad(client, createAndChange("items"), "k")).isEqualTo(60_000);
     }
 }

@@ -23,7 +23,7 @@ class SessionTest {
                 client,
                 sequence,
                 acknowledged,
-                List.of(new Command.CreateCache(CacheDefinition.named("c" + sequence)))));
+                List.of(new ControlCommand.CreateCache(CacheDefinition.named("c" + sequence)))));
     }
 
     private List<String> kept() {
@@ -175,9 +175,9 @@ class SessionTest {
         refused(client, 1, -1);
         refused(ClientId.NONE, 1, 0);
         refused(ClientId.NONE, 0, -1);
-        refused(ClientId.NONE, 0, 0, new Command.Tick());
-        refused(ClientId.NONE, 0, 0, new Command.Register(), new Command.Tick());
-        refused(client, 1, 0, new Command.Tick(), new Command.Register());
+        refused(ClientId.NONE, 0, 0, new ControlCommand.Tick());
+        refused(ClientId.NONE, 0, 0, new ControlCommand.Register(), new ControlCommand.Tick());
+        refused(client, 1, 0, new ControlCommand.Tick(), new ControlCommand.Register());
     }
 
     private static void refused(ClientId client, long sequence, long acknowledged, Command... commands) {

@@ -42,7 +42,7 @@ final class SingleClientDriver {
     }
 
     long create(CacheDefinition definition) {
-        return one(new Command.CreateCache(definition)).afterVersion();
+        return one(new ControlCommand.CreateCache(definition)).afterVersion();
     }
 
     Outcome write(long cache, String key, Condition when, Mutation then) {

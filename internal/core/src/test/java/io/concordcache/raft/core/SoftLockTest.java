@@ -24,15 +24,16 @@ class SoftLockTest {
     }
 
     private Outcome lock(LockId id, Slot... slots) {
-        return client.one(new Command.SoftLock(id, 100, List.of(slots), List.of()));
+        return client.one(new SoftLockCommand.SoftLock(id, 100, List.of(slots), List.of()));
     }
 
     private Outcome unlock(LockId id, String value) {
-        return client.one(new Command.SoftUnlock(id, List.of(new Command.Fill(slot, bytes(value))), List.of()));
+        return client.one(
+                new SoftLockCommand.SoftUnlock(id, List.of(new SoftLockCommand.Fill(slot, bytes(value))), List.of()));
     }
 
     private Outcome load(long began, String value) {
-        return client.one(new Command.PutFromLoad(slot, began, bytes(value)));
+        return client.one(new LoadCommand.PutFromLoad(slot, began, bytes(value)));
     }
 
     private long now() {
@@ -83,9 +84,9 @@ class SoftLockTest {
     void aLockOfTheWholeCacheIsALockOfEachKey() {
         load(now(), "old");
         lock(TWO, slot);
-        client.one(new Command.SoftLock(ONE, 100, List.of(), List.of(cache)));
+        client.one(new SoftLockCommand.SoftLock(ONE, 100, List.of(), List.of(cache)));
         assertThat(load(now(), "old").status()).isEqualTo(Outcome.Status.LOCKED);
-        client.one(new Command.SoftUnlock(ONE, List.of(), List.of()));
+        client.one(new SoftLockCommand.SoftUnlock(ONE, List.of(), List.of()));
         unlock(TWO, "two");
         assertThat(value()).as("the whole cache was written meanwhile").isNull();
         assertThat(load(now(), "new").held()).isTrue();
@@ -96,15 +97,15 @@ class SoftLockTest {
         lock(ONE, slot);
         client.clock += 100;
         assertThat(client.machine.state().nextDeadline()).isEqualTo(client.clock);
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(unlock(ONE, "late").held()).isFalse();
         assertThat(load(now(), "old").status()).isEqualTo(Outcome.Status.FAILED);
         client.clock += 99;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(load(now(), "old").status()).isEqualTo(Outcome.Status.FAILED);
         client.clock += 1;
-        client.one(new Command.Tick());
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
+        client.one(new ControlCommand.Tick());
         assertThat(load(now(), "new").held()).isTrue();
     }
 
@@ -113,7 +114,8 @@ class SoftLockTest {
         lock(ONE, slot);
         client.clock += 100;
         assertThat(lock(ONE, slot).status()).as("timed out").isEqualTo(Outcome.Status.FAILED);
-        assertThat(client.one(new Command.SoftUnlock(TWO, List.of(), List.of())).held())
+        assertThat(client.one(new SoftLockCommand.SoftUnlock(TWO, List.of(), List.of()))
+                        .held())
                 .isFalse();
         assertThat(lock(TWO, slot).status()).as("released before it came").isEqualTo(Outcome.Status.FAILED);
     }
@@ -125,10 +127,11 @@ class SoftLockTest {
         client.clock += 60;
         lock(ONE, other);
         client.clock += 60;
-        client.one(new Command.Tick());
+        client.one(new ControlCommand.Tick());
         unlock(ONE, "new");
         assertThat(value()).isEqualTo("new");
-        assertThat(client.one(new Command.PutFromLoad(other, now(), bytes("x"))).held())
+        assertThat(client.one(new LoadCommand.PutFromLoad(other, now(), bytes("x")))
+                        .held())
                 .isTrue();
     }
 
@@ -136,9 +139,9 @@ class SoftLockTest {
     void aMarkRecordsTheLastUpdateOfAQuerySpace() {
         lock(ONE, slot);
         lock(TWO, slot);
-        client.one(new Command.SoftUnlock(ONE, List.of(), List.of(slot)));
+        client.one(new SoftLockCommand.SoftUnlock(ONE, List.of(), List.of(slot)));
         assertThat(value()).as("another writer is in it").isNull();
-        Outcome last = client.one(new Command.SoftUnlock(TWO, List.of(), List.of(slot)));
+        Outcome last = client.one(new SoftLockCommand.SoftUnlock(TWO, List.of(), List.of(slot)));
         assertThat(client.machine.state().get(cache, slot.key()).version()).isEqualTo(last.afterVersion());
         assertThat(load(now(), "").held()).isTrue();
         assertThat(client.machine.state().get(cache, slot.key()).version())
@@ -149,11 +152,11 @@ class SoftLockTest {
     /** Otherwise two values would share a version, and near caches tell values apart by version. */
     @Test
     void anUnlockRejectsDuplicateSlots() {
-        Command.Fill fill = new Command.Fill(slot, bytes("v"));
-        assertThatThrownBy(() -> new Command.SoftUnlock(ONE, List.of(fill), List.of(slot)))
+        SoftLockCommand.Fill fill = new SoftLockCommand.Fill(slot, bytes("v"));
+        assertThatThrownBy(() -> new SoftLockCommand.SoftUnlock(ONE, List.of(fill), List.of(slot)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("duplicate slot");
-        assertThatThrownBy(() -> new Command.SoftUnlock(ONE, List.of(fill, fill), List.of()))
+        assertThatThrownBy(() -> new SoftLockCommand.SoftUnlock(ONE, List.of(fill, fill), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -170,7 +173,7 @@ class SoftLockTest {
     void anInvalidationRefusesEarlierLoadsAndFills() {
         long before = now();
         lock(ONE, slot);
-        client.one(new Command.Invalidate(slot));
+        client.one(new LoadCommand.Invalidate(slot));
         unlock(ONE, "one");
         assertThat(value()).isNull();
         assertThat(load(before, "old").status()).isEqualTo(Outcome.Status.FAILED);
@@ -181,7 +184,7 @@ class SoftLockTest {
         load(now(), "old");
         assertThat(lock(ONE, slot, new Slot(5, bytes("k"))).status()).isEqualTo(Outcome.Status.NO_CACHE);
         assertThat(value()).isEqualTo("old");
-        assertThat(client.one(new Command.SoftLock(ONE, 100, List.of(slot), List.of(5L)))
+        assertThat(client.one(new SoftLockCommand.SoftLock(ONE, 100, List.of(slot), List.of(5L)))
                         .status())
                 .isEqualTo(Outcome.Status.NO_CACHE);
         assertThat(value()).isEqualTo("old");

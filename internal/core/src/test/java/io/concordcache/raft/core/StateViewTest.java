@@ -172,10 +172,10 @@ class StateViewTest {
                 (client, cache) -> client.write(cache, "k0", Condition.ANY, new Mutation.Touch(Expiry.after(9))),
                 (client, cache) -> {
                     client.clock += 60;
-                    client.one(new Command.Tick());
+                    client.one(new ControlCommand.Tick());
                 },
                 (client, cache) -> client.one(new Command.Clear(cache)),
-                (client, cache) -> client.one(new Command.DestroyCache(cache)),
+                (client, cache) -> client.one(new ControlCommand.DestroyCache(cache)),
                 (client, cache) -> client.one(new Command.LockKey(cache, SingleClientDriver.bytes("k1"), 10)),
                 (client, cache) -> {
                     client.write(cache, "k5", Condition.ANY, Mutation.REMOVE);

@@ -61,10 +61,10 @@ class UpdateLockTest {
         boolean isWhole = kind == 6;
         boolean onlyReads = kind == 7;
         List<Runnable> steps = List.of(
-                () -> store.one(new Command.BeginUpdate(
+                () -> store.one(new SoftLockCommand.BeginUpdate(
                         cache, id, canary == Canary.NO_LOCK ? 0 : TTL, isWhole, List.of(bytes("k" + row)))),
                 () -> value[0] = onlyReads ? value[0] : ++rows[row],
-                () -> store.one(new Command.EndUpdate(
+                () -> store.one(new SoftLockCommand.EndUpdate(
                         cache,
                         id,
                         isWhole,
@@ -81,7 +81,7 @@ class UpdateLockTest {
     private boolean findsStaleEntry(long seed, Canary canary) throws IOException {
         Random random = new Random(seed);
         store = new SingleClientDriver();
-        store.one(new Command.SetLevel(FeatureLevel.ANNOTATION_LOCKS));
+        store.one(new ControlCommand.SetLevel(FeatureLevel.ANNOTATION_LOCKS));
         cache = store.create(CacheDefinition.named("c"));
         rows = new int[KEYS];
         List<Iterator<Runnable>> callers = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Loads that start after the last write, so that only a {@link Command.VersionFloor} can refuse them. */
+/** Loads that start after the last write, so that only a {@link SoftLockCommand.VersionFloor} can refuse them. */
 class VersionFloorTest {
     private static final long TTL = 100;
     private static final LockId FIRST = new LockId(1, 1);
@@ -20,7 +20,7 @@ class VersionFloorTest {
 
     @BeforeEach
     void commitVersion5() {
-        client.one(new Command.SetLevel(FeatureLevel.VERSION_FLOORS));
+        client.one(new ControlCommand.SetLevel(FeatureLevel.VERSION_FLOORS));
         cache = client.create(CacheDefinition.named("region"));
         lock(FIRST);
         commit(FIRST, 5);
@@ -35,26 +35,26 @@ class VersionFloorTest {
     }
 
     private boolean load(String key, long version) {
-        return client.one(new Command.PutFromLoad(slot(key), state.lastStamp() + 1, bytes("v" + version), version))
+        return client.one(new LoadCommand.PutFromLoad(slot(key), state.lastStamp() + 1, bytes("v" + version), version))
                 .held();
     }
 
     private void lock(LockId id) {
-        client.one(new Command.SoftLock(id, TTL, List.of(slot("row")), List.of()));
+        client.one(new SoftLockCommand.SoftLock(id, TTL, List.of(slot("row")), List.of()));
     }
 
     private void commit(LockId id, long version) {
-        client.one(new Command.SoftUnlock(
-                id, List.of(), List.of(), List.of(new Command.VersionFloor(slot("row"), version, TTL))));
+        client.one(new SoftLockCommand.SoftUnlock(
+                id, List.of(), List.of(), List.of(new SoftLockCommand.VersionFloor(slot("row"), version, TTL))));
     }
 
     private void unlock() {
-        client.one(new Command.SoftUnlock(FIRST, List.of(), List.of()));
+        client.one(new SoftLockCommand.SoftUnlock(FIRST, List.of(), List.of()));
     }
 
     private void lockAndUnlockPrefix(String prefix, long since) {
         PrefixLock lock = new PrefixLock(cache, bytes(prefix), since, List.of(bytes("w")));
-        client.one(new Command.SoftLock(FIRST, TTL, List.of(), List.of(), List.of(lock), List.of()));
+        client.one(new SoftLockCommand.SoftLock(FIRST, TTL, List.of(), List.of(), List.of(lock), List.of()));
         unlock();
     }
 
@@ -64,7 +64,7 @@ class VersionFloorTest {
         assertThat(load(5)).isTrue();
         client.clock += TTL;
         assertThat(load(4)).isFalse();
-        assertThat(load(Command.PutFromLoad.NO_VERSION)).isTrue();
+        assertThat(load(LoadCommand.PutFromLoad.NO_VERSION)).isTrue();
     }
 
     @Test
@@ -98,7 +98,7 @@ class VersionFloorTest {
         unlock();
         lockAndUnlockPrefix("r", Long.MAX_VALUE);
         lockAndUnlockPrefix("other", 0);
-        client.one(new Command.FenceLoads(cache));
+        client.one(new LoadCommand.FenceLoads(cache));
         commit(FIRST, 0);
         assertThat(load(4)).isFalse();
     }
@@ -106,11 +106,11 @@ class VersionFloorTest {
     @Test
     void explicitEvictionsDropIt() {
         List<Runnable> evictions = List.of(
-                () -> client.one(new Command.Invalidate(slot("row"))),
+                () -> client.one(new LoadCommand.Invalidate(slot("row"))),
                 () -> client.one(new Command.Clear(cache)),
                 () -> lockAndUnlockPrefix("r", 0),
                 () -> {
-                    client.one(new Command.SoftLock(FIRST, TTL, List.of(), List.of(cache)));
+                    client.one(new SoftLockCommand.SoftLock(FIRST, TTL, List.of(), List.of(cache)));
                     unlock();
                 });
         for (Runnable eviction : evictions) {
@@ -133,13 +133,13 @@ class VersionFloorTest {
 
     @Test
     void floorsAreBoundedAndCounted() {
-        client.one(new Command.FenceLoads(cache));
+        client.one(new LoadCommand.FenceLoads(cache));
         long bytesEach = state.guardBytes(cache);
-        List<Command.VersionFloor> floors = IntStream.range(0, VersionFloors.CAPACITY)
-                .mapToObj(i -> new Command.VersionFloor(slot(String.valueOf(i)), 5, TTL))
+        List<SoftLockCommand.VersionFloor> floors = IntStream.range(0, VersionFloors.CAPACITY)
+                .mapToObj(i -> new SoftLockCommand.VersionFloor(slot(String.valueOf(i)), 5, TTL))
                 .toList();
-        client.one(new Command.SoftLock(FIRST, TTL, List.of(), List.of()));
-        client.one(new Command.SoftUnlock(FIRST, List.of(), List.of(), floors));
+        client.one(new SoftLockCommand.SoftLock(FIRST, TTL, List.of(), List.of()));
+        client.one(new SoftLockCommand.SoftUnlock(FIRST, List.of(), List.of(), floors));
 
         assertThat(state.guardBytes(cache)).isPositive().isEqualTo(VersionFloors.CAPACITY * bytesEach);
         assertThat(load("0", 4)).isFalse();

@@ -146,14 +146,14 @@ class WriteTest {
 
     @Test
     void aNameIsTakenUntilItsCacheIsDestroyed() {
-        Outcome taken = client.one(new Command.CreateCache(CacheDefinition.named("c")));
+        Outcome taken = client.one(new ControlCommand.CreateCache(CacheDefinition.named("c")));
         assertThat(taken.status()).isEqualTo(Outcome.Status.FAILED);
         assertThat(taken.beforeVersion()).isEqualTo(cache);
-        assertThat(client.one(new Command.DestroyCache(cache)).held()).isTrue();
+        assertThat(client.one(new ControlCommand.DestroyCache(cache)).held()).isTrue();
         assertThat(client.machine.state().cache("c")).isNull();
         assertThat(client.create(CacheDefinition.named("c"))).isGreaterThan(cache);
         assertThat(client.put(cache, "k", "1").status()).isEqualTo(Outcome.Status.NO_CACHE);
-        assertThat(client.one(new Command.DestroyCache(cache)).status()).isEqualTo(Outcome.Status.NO_CACHE);
+        assertThat(client.one(new ControlCommand.DestroyCache(cache)).status()).isEqualTo(Outcome.Status.NO_CACHE);
         assertThat(client.kinds()).containsExactly(Change.Kind.DESTROYED);
     }
 

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -31,7 +32,7 @@ class MutationTest {
     private static List<Op> record(Random random) {
         List<Op> ops = new ArrayList<>();
         try (LocalStore store = new LocalStore(() -> 1_000)) {
-            long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+            long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                     .afterVersion();
             for (int i = 1; i <= STEPS; i++) {
                 String key = "k" + random.nextInt(3);

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
@@ -40,7 +41,7 @@ public final class LocalStore implements CacheStore {
     public LocalStore(LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
         client = register();
-        apply(new Command.SetLevel(FeatureLevel.LATEST));
+        apply(new ControlCommand.SetLevel(FeatureLevel.LATEST));
     }
 
     private void requireOpen() {
@@ -114,7 +115,7 @@ public final class LocalStore implements CacheStore {
         List<@Nullable Entry> entries = read(cacheId, keys);
         long now = clockMillis.getAsLong();
         if (entries.stream().anyMatch(entry -> entry != null && entry.isExpiredAt(now))) {
-            apply(new Command.Tick());
+            apply(new ControlCommand.Tick());
             return read(cacheId, keys);
         }
         return entries;

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.store.CacheStore;
@@ -23,16 +24,16 @@ class LocalStoreTest extends CacheStoreContract {
 
     @Override
     protected void passTime() {
-        store.execute(new Command.Tick());
+        store.execute(new ControlCommand.Tick());
     }
 
     @Test
     void acceptsCommandsAfterAnIdleDay() {
         AtomicLong clock = new AtomicLong(1_000);
         try (LocalStore store = new LocalStore(clock::get)) {
-            store.execute(new Command.Tick());
+            store.execute(new ControlCommand.Tick());
             clock.addAndGet(86_400_000);
-            assertThat(store.execute(new Command.Tick()).held()).isTrue();
+            assertThat(store.execute(new ControlCommand.Tick()).held()).isTrue();
         }
     }
 
@@ -41,7 +42,7 @@ class LocalStoreTest extends CacheStoreContract {
     void aBatchIsSeenWholeWhileItExpires() {
         AtomicLong clock = new AtomicLong(1_000);
         try (LocalStore store = new LocalStore(clock::getAndIncrement)) {
-            long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+            long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")))
                     .afterVersion();
             Bytes a = Bytes.wrap(new byte[] {1});
             Bytes b = Bytes.wrap(new byte[] {2});

@@ -7,14 +7,17 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -146,7 +149,7 @@ final class SecondLevelSimulation {
     }
 
     private long create(CacheDefinition definition) {
-        return apply(new Command.CreateCache(definition)).afterVersion();
+        return apply(new ControlCommand.CreateCache(definition)).afterVersion();
     }
 
     private Outcome apply(Command command) {
@@ -229,11 +232,11 @@ final class SecondLevelSimulation {
     private void disturb() {
         Slot slot = row(random.nextInt(ROWS));
         switch (random.nextInt(5)) {
-            case 0 -> apply(new Command.Invalidate(slot));
+            case 0 -> apply(new LoadCommand.Invalidate(slot));
             case 1 -> apply(new Command.Clear(random.nextBoolean() ? entities : spaces));
             case 2 -> apply(new Command.Write(slot.cacheId(), slot.key(), Condition.ANY, Mutation.EVICT));
             case 3 -> apply(new Command.Write(space.cacheId(), space.key(), Condition.ANY, Mutation.EVICT));
-            default -> apply(new Command.Tick());
+            default -> apply(new ControlCommand.Tick());
         }
     }
 
@@ -282,13 +285,13 @@ final class SecondLevelSimulation {
 
         abstract boolean lockRows();
 
-        abstract Command.SoftLock lock(List<Slot> marks, long ttlMillis);
+        abstract SoftLockCommand.SoftLock lock(List<Slot> marks, long ttlMillis);
 
         abstract void commit();
 
         abstract void unlockRows();
 
-        abstract List<Command.Fill> fills();
+        abstract List<SoftLockCommand.Fill> fills();
 
         abstract boolean isLockLeftOut();
 
@@ -329,7 +332,7 @@ final class SecondLevelSimulation {
             }
         }
 
-        private Command.SoftLock request(long ttlMillis) {
+        private SoftLockCommand.SoftLock request(long ttlMillis) {
             lockGeneration = generation;
             return lock(canary == Canary.NO_SPACE_LOCK ? List.of() : List.of(space), ttlMillis);
         }
@@ -350,7 +353,8 @@ final class SecondLevelSimulation {
         private Phase claimEarlyLock() {
             if (clock - earlySentMillis >= LEAD_MILLIS) {
                 counts.earlyReleased++;
-                inFlight.add(new Message(this, new Command.SoftUnlock(id, List.of(), List.of(space)), outcome -> {}));
+                inFlight.add(new Message(
+                        this, new SoftLockCommand.SoftUnlock(id, List.of(), List.of(space)), outcome -> {}));
                 if (canary != Canary.RELEASED_LOCK_CLAIMED) {
                     id = new LockId(1, ++lockNumber);
                     return lockForCommit();
@@ -371,7 +375,7 @@ final class SecondLevelSimulation {
 
         private Phase lockForCommit() {
             locked = clock;
-            Command.SoftLock request = request(TTL_MILLIS);
+            SoftLockCommand.SoftLock request = request(TTL_MILLIS);
             if (canary == Canary.LOCK_AFTER_COMMIT
                     || isLockLeftOut()
                     || apply(request).held()) {
@@ -383,7 +387,7 @@ final class SecondLevelSimulation {
 
         private Phase complete() {
             if (canary == Canary.UNLOCK_BEFORE_COMMIT) {
-                apply(new Command.SoftUnlock(id, fills(), List.of(space)));
+                apply(new SoftLockCommand.SoftUnlock(id, fills(), List.of(space)));
             }
             boolean late = clock - locked >= 2 * TTL_MILLIS; // the window that no cache can close
             if (!rollsBack && !late) {
@@ -400,13 +404,15 @@ final class SecondLevelSimulation {
             if (canary == Canary.LOCK_AFTER_COMMIT) {
                 apply(request(TTL_MILLIS));
             }
-            List<Command.Fill> fills = fills();
+            List<SoftLockCommand.Fill> fills = fills();
             inFlight.add(new Message(
-                    this, new Command.SoftUnlock(id, fills, List.of(space)), outcome -> onUnlock(outcome, fills)));
+                    this,
+                    new SoftLockCommand.SoftUnlock(id, fills, List.of(space)),
+                    outcome -> onUnlock(outcome, fills)));
             return random.nextBoolean() ? Phase.AWAIT_UNLOCK : Phase.DONE;
         }
 
-        private void onUnlock(Outcome outcome, List<Command.Fill> fills) {
+        private void onUnlock(Outcome outcome, List<SoftLockCommand.Fill> fills) {
             if (hasCrashed) {
                 return;
             }
@@ -420,7 +426,7 @@ final class SecondLevelSimulation {
                 }
                 return;
             }
-            for (Command.Fill fill : fills) {
+            for (SoftLockCommand.Fill fill : fills) {
                 Slot slot = fill.slot();
                 if (canary == Canary.ALWAYS_FILL) {
                     apply(new Command.Write(
@@ -449,10 +455,10 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        Command.SoftLock lock(List<Slot> marks, long ttlMillis) {
+        SoftLockCommand.SoftLock lock(List<Slot> marks, long ttlMillis) {
             List<Slot> slots = new ArrayList<>(marks);
             slots.add(row(row));
-            return new Command.SoftLock(id, ttlMillis, slots, List.of());
+            return new SoftLockCommand.SoftLock(id, ttlMillis, slots, List.of());
         }
 
         @Override
@@ -467,9 +473,9 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        List<Command.Fill> fills() {
+        List<SoftLockCommand.Fill> fills() {
             return committedHere || canary == Canary.UNLOCK_BEFORE_COMMIT
-                    ? List.of(new Command.Fill(row(row), number(value)))
+                    ? List.of(new SoftLockCommand.Fill(row(row), number(value)))
                     : List.of();
         }
 
@@ -499,8 +505,8 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        Command.SoftLock lock(List<Slot> marks, long ttlMillis) {
-            return new Command.SoftLock(id, ttlMillis, marks, List.of(entities));
+        SoftLockCommand.SoftLock lock(List<Slot> marks, long ttlMillis) {
+            return new SoftLockCommand.SoftLock(id, ttlMillis, marks, List.of(entities));
         }
 
         @Override
@@ -514,7 +520,7 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        List<Command.Fill> fills() {
+        List<SoftLockCommand.Fill> fills() {
             return List.of();
         }
 
@@ -546,8 +552,10 @@ final class SecondLevelSimulation {
                         slot.cacheId(), slot.key(), Condition.ANY, new Mutation.Put(number(read), Expiry.BY_RULE)));
             } else {
                 long at = canary == Canary.LATE_BEGIN ? machine.state().lastStamp() + 1 : began;
-                counts.refused +=
-                        apply(new Command.PutFromLoad(slot, at, number(read))).held() ? 0 : 1;
+                counts.refused += apply(new LoadCommand.PutFromLoad(slot, at, number(read)))
+                                .held()
+                        ? 0
+                        : 1;
             }
             return false;
         }
@@ -572,7 +580,7 @@ final class SecondLevelSimulation {
             apply(new Command.Write(
                     queries, number(0), Condition.ANY, new Mutation.Put(Bytes.wrap(content), Expiry.ETERNAL)));
             if (machine.state().get(spaces, space.key()) == null) {
-                apply(new Command.PutFromLoad(space, at, Bytes.EMPTY));
+                apply(new LoadCommand.PutFromLoad(space, at, Bytes.EMPTY));
             }
             return false;
         }

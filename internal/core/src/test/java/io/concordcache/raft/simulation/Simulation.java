@@ -8,6 +8,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
@@ -230,7 +231,7 @@ class Simulation {
             claim = Bytes.EMPTY;
             recorded = -1;
             if (!isRegistered()) {
-                commands = List.of(new Command.Register());
+                commands = List.of(new ControlCommand.Register());
                 return;
             }
             switch (random.nextInt(4)) {
@@ -276,7 +277,7 @@ class Simulation {
         private List<Command> anything() {
             CacheInfo scratch = any().machine.state().cache("scratch");
             if (scratch == null) {
-                return List.of(new Command.CreateCache(CacheDefinition.named("scratch")));
+                return List.of(new ControlCommand.CreateCache(CacheDefinition.named("scratch")));
             }
             List<Command> all = new ArrayList<>();
             for (int i = random.nextInt(3); i >= 0; i--) {
@@ -286,11 +287,11 @@ class Simulation {
                 all.add(
                         switch (random.nextInt(12)) {
                             case 0 -> new Command.Clear(scratch.id());
-                            case 1 -> new Command.DestroyCache(scratch.id());
+                            case 1 -> new ControlCommand.DestroyCache(scratch.id());
                             case 2 -> new Command.LockKey(cache, key, random.nextInt(100));
                             case 3, 4 -> new Command.Write(cache, key, Condition.PRESENT, new Mutation.Touch(expiry));
                             case 5 -> new Command.Write(cache, key, Condition.ANY, Mutation.REMOVE);
-                            case 6 -> new Command.Tick();
+                            case 6 -> new ControlCommand.Tick();
                             case 7, 8 ->
                                 new Command.Batch(
                                         cache,
@@ -411,8 +412,8 @@ class Simulation {
                         1,
                         0,
                         List.of(
-                                new Command.CreateCache(CacheDefinition.named("main")),
-                                new Command.CreateCache(CacheDefinition.named("scratch")))));
+                                new ControlCommand.CreateCache(CacheDefinition.named("main")),
+                                new ControlCommand.CreateCache(CacheDefinition.named("scratch")))));
         for (int i = random.nextInt(3) + 3; i > 0; i--) {
             replicas.add(new Replica());
         }

@@ -10,13 +10,16 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.WriteCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -79,11 +82,12 @@ public abstract class CacheStoreContract {
     }
 
     private long create(String cacheName) {
-        return store.execute(new Command.CreateCache(definition(cacheName))).afterVersion();
+        return store.execute(new ControlCommand.CreateCache(definition(cacheName)))
+                .afterVersion();
     }
 
     private long createUnpartitioned() {
-        return store.execute(new Command.CreateCache(CacheDefinition.named(name + "-region")))
+        return store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name + "-region")))
                 .afterVersion();
     }
 
@@ -161,7 +165,7 @@ public abstract class CacheStoreContract {
         assertThat(store.submit(put("k", "1")).get()).hasSize(1).allMatch(Outcome::held);
         Command.Batch batch = new Command.Batch(cache, List.of(put("k", "2"), put("l", "2"), put("m", "2")));
         assertThat(store.submit(batch).get()).extracting(Outcome::existed).containsExactly(true, false, false);
-        assertThat(store.submit(new Command.Tick()).get()).hasSize(1);
+        assertThat(store.submit(new ControlCommand.Tick()).get()).hasSize(1);
     }
 
     @Test
@@ -266,7 +270,7 @@ public abstract class CacheStoreContract {
         long younger = create(name + "-younger");
         List<Long> ids = store.caches().stream().map(CacheInfo::id).toList();
         assertThat(ids).isSorted().contains(cache, younger);
-        assertThat(store.execute(new Command.DestroyCache(cache)).held()).isTrue();
+        assertThat(store.execute(new ControlCommand.DestroyCache(cache)).held()).isTrue();
         assertThat(store.cache(name)).isNull();
         assertThat(store.caches()).extracting(CacheInfo::id).doesNotContain(cache);
         assertThat(create(name)).isGreaterThan(younger);
@@ -274,7 +278,7 @@ public abstract class CacheStoreContract {
 
     @Test
     void creatingAnExistingCacheReturnsItsId() {
-        Outcome taken = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+        Outcome taken = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)));
         assertThat(taken.status()).isEqualTo(Outcome.Status.FAILED);
         assertThat(taken.beforeVersion()).isEqualTo(cache);
     }
@@ -282,7 +286,7 @@ public abstract class CacheStoreContract {
     @Test
     void operationsOnAMissingCacheFail() {
         store.execute(put("k", "1"));
-        store.execute(new Command.DestroyCache(cache));
+        store.execute(new ControlCommand.DestroyCache(cache));
         assertThat(store.execute(put("k", "1")).status()).isEqualTo(Outcome.Status.NO_CACHE);
         assertThat(store.executeAll(new Command.Batch(cache, List.of(put("a", "1"), put("b", "1")))))
                 .extracting(Outcome::status)
@@ -314,7 +318,7 @@ public abstract class CacheStoreContract {
             store.execute(new Command.Write(cache, bytes("a"), Condition.ANY, Mutation.REMOVE));
             store.execute(new Command.Write(cache, bytes("b"), Condition.ANY, new Mutation.Touch(Expiry.ETERNAL)));
             store.execute(new Command.Clear(cache));
-            store.execute(new Command.DestroyCache(cache));
+            store.execute(new ControlCommand.DestroyCache(cache));
             await().atMost(PATIENCE)
                     .until(() -> !seen.isEmpty() && seen.get(seen.size() - 1).kind() == Change.Kind.DESTROYED);
         }
@@ -437,7 +441,7 @@ public abstract class CacheStoreContract {
 
     @Test
     void theClockIsNearTheWallClock() {
-        store.execute(new Command.Tick());
+        store.execute(new ControlCommand.Tick());
         assertThat(Math.abs(System.currentTimeMillis() - store.nowMillis())).isLessThan(10_000);
         assertThat(store.operationTimeout()).isPositive();
     }
@@ -473,19 +477,20 @@ public abstract class CacheStoreContract {
         Slot slot = new Slot(cache, bytes("k"));
         store.execute(put("other", "1"));
         long began = store.lastStamp() + 1;
-        assertThat(store.execute(new Command.PutFromLoad(slot, began, bytes("old")))
+        assertThat(store.execute(new LoadCommand.PutFromLoad(slot, began, bytes("old")))
                         .held())
                 .isTrue();
         assertThat(get("k", LINEARIZABLE)).isEqualTo("old");
 
         LockId id = new LockId(cache, 1);
-        Outcome locked = store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
+        Outcome locked = store.execute(new SoftLockCommand.SoftLock(id, 60_000, List.of(slot), List.of()));
         assertThat(locked.held()).isTrue();
         assertThat(store.lastStamp()).isGreaterThanOrEqualTo(locked.afterVersion());
         assertThat(get("k", LINEARIZABLE)).isNull();
-        store.execute(new Command.SoftUnlock(id, List.of(new Command.Fill(slot, bytes("new"))), List.of()));
+        store.execute(
+                new SoftLockCommand.SoftUnlock(id, List.of(new SoftLockCommand.Fill(slot, bytes("new"))), List.of()));
         assertThat(get("k", LINEARIZABLE)).isEqualTo("new");
-        assertThat(store.execute(new Command.PutFromLoad(slot, began, bytes("old")))
+        assertThat(store.execute(new LoadCommand.PutFromLoad(slot, began, bytes("old")))
                         .held())
                 .isFalse();
         assertThat(get("k", LINEARIZABLE)).isEqualTo("new");
@@ -498,14 +503,14 @@ public abstract class CacheStoreContract {
         LockId id = new LockId(region, 1);
         try (EntryReader reader = store.reader(region, new NearBounds(10, PATIENCE))) {
             assertThat(reader.get(slot.key(), LINEARIZABLE)).isNull();
-            store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
-            List<Command.VersionFloor> floors = List.of(new Command.VersionFloor(slot, 5, 60_000));
-            long unlocked = store.execute(new Command.SoftUnlock(id, List.of(), List.of(), floors))
+            store.execute(new SoftLockCommand.SoftLock(id, 60_000, List.of(slot), List.of()));
+            List<SoftLockCommand.VersionFloor> floors = List.of(new SoftLockCommand.VersionFloor(slot, 5, 60_000));
+            long unlocked = store.execute(new SoftLockCommand.SoftUnlock(id, List.of(), List.of(), floors))
                     .afterVersion();
             assertThat(store.lastStamp()).isGreaterThanOrEqualTo(unlocked);
 
-            Command.PutFromLoad stale = new Command.PutFromLoad(slot, unlocked + 1, bytes("old"), 4);
-            Command.PutFromLoad fresh = new Command.PutFromLoad(slot, unlocked + 1, bytes("new"), 5);
+            LoadCommand.PutFromLoad stale = new LoadCommand.PutFromLoad(slot, unlocked + 1, bytes("old"), 4);
+            LoadCommand.PutFromLoad fresh = new LoadCommand.PutFromLoad(slot, unlocked + 1, bytes("new"), 5);
             assertThat(store.submitLoads(List.of(stale, fresh, stale)))
                     .map(outcomes -> outcomes.join().get(0).status())
                     .containsExactly(Outcome.Status.FAILED, Outcome.Status.HELD, Outcome.Status.FAILED);
@@ -517,13 +522,13 @@ public abstract class CacheStoreContract {
     void aPrefixLockRemovesOnlyItsEntriesFromNearCaches() {
         long region = createUnpartitioned();
         List<Bytes> keys = List.of(bytes("a1"), bytes("a2"), bytes("b1"));
-        keys.forEach(key -> store.execute(new Command.PutFromLoad(new Slot(region, key), region + 1, key)));
+        keys.forEach(key -> store.execute(new LoadCommand.PutFromLoad(new Slot(region, key), region + 1, key)));
         List<ReadLevel> levels = List.of(LINEARIZABLE, ReadLevel.SESSION);
         try (EntryReader reader = store.reader(region, new NearBounds(10, PATIENCE))) {
             levels.forEach(level -> assertThat(keys).allMatch(key -> reader.get(key, level) != null));
 
             PrefixLock prefix = new PrefixLock(region, bytes("a"), Long.MAX_VALUE, List.of(bytes("1")));
-            store.execute(new Command.SoftLock(
+            store.execute(new SoftLockCommand.SoftLock(
                     new LockId(region, 1), 60_000, List.of(), List.of(), List.of(prefix), List.of()));
 
             levels.forEach(level -> assertThat(keys)
@@ -536,7 +541,7 @@ public abstract class CacheStoreContract {
     void failedChecksReachTheCallerOfASmallAndOfAChunkedLock() {
         long region = createUnpartitioned();
         Slot written = new Slot(region, bytes("a1"));
-        long since = store.execute(new Command.Invalidate(written)).afterVersion();
+        long since = store.execute(new LoadCommand.Invalidate(written)).afterVersion();
         List<WriteCheck> checks = List.of(
                 new WriteCheck(written, false, since + 1),
                 new WriteCheck(written, false, since),
@@ -544,8 +549,8 @@ public abstract class CacheStoreContract {
         for (int kilobytes : List.of(0, 4096)) {
             List<Bytes> suffixes = Collections.nCopies(kilobytes, Bytes.wrap(new byte[1024]));
             List<PrefixLock> prefixes = List.of(new PrefixLock(region, bytes("b"), 0, suffixes));
-            Outcome outcome = store.execute(
-                    new Command.SoftLock(new LockId(region, 1), 60_000, List.of(), List.of(), prefixes, checks));
+            Outcome outcome = store.execute(new SoftLockCommand.SoftLock(
+                    new LockId(region, 1), 60_000, List.of(), List.of(), prefixes, checks));
             assertThat(outcome.held()).isTrue();
             assertThat(outcome.beforeValue()).isEqualTo(Bytes.wrap(new byte[] {0b110}));
         }
@@ -741,7 +746,7 @@ public abstract class CacheStoreContract {
             for (ReadLevel level : ReadLevel.values()) {
                 await().atMost(PATIENCE).until(() -> entry.equals(reader.get(bytes("k"), level)));
             }
-            var unused = store.execute(new Command.DestroyCache(cache));
+            var unused = store.execute(new ControlCommand.DestroyCache(cache));
             for (ReadLevel level : List.of(LINEARIZABLE, ReadLevel.SESSION)) {
                 assertThatThrownBy(() -> reader.get(bytes("k"), level))
                         .isInstanceOfSatisfying(

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
@@ -32,7 +33,7 @@ class DefinitionsTest {
 
     @BeforeEach
     void create() {
-        id = store.execute(new Command.CreateCache(definition(100, 30))).afterVersion();
+        id = store.execute(new ControlCommand.CreateCache(definition(100, 30))).afterVersion();
     }
 
     private static CacheDefinition definition(long maxEntries, long minutes) {
@@ -92,9 +93,9 @@ class DefinitionsTest {
         assertThat(Amendment.ids(now().definition())).hasSize(1);
         assertThat(Definitions.destroy(store, now()).held()).isTrue();
         assertThat(store.caches()).isEmpty();
-        id = store.execute(new Command.CreateCache(definition(100, 30))).afterVersion();
+        id = store.execute(new ControlCommand.CreateCache(definition(100, 30))).afterVersion();
         assertThat(now().definition()).isEqualTo(definition(100, 30));
-        store.execute(new Command.DestroyCache(id));
+        store.execute(new ControlCommand.DestroyCache(id));
         assertThatThrownBy(() -> request(1, 1))
                 .isInstanceOf(RequestRejectedException.class)
                 .hasMessageContaining("there is no cache 'orders'");

@@ -8,11 +8,14 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +67,9 @@ class CommandCodecTest {
     @Property(tries = 500)
     void aDefinitionRoundTrips(@ForAll("definitions") CacheDefinition definition) {
         ByteWriter out = new ByteWriter(1);
-        CommandCodec.writeDefinition(out, definition);
+        CoreValueCodec.writeDefinition(out, definition);
         ByteReader in = new ByteReader(ByteBuffer.wrap(out.array(), 0, out.length()));
-        assertThat(CommandCodec.readDefinition(in)).isEqualTo(definition);
+        assertThat(CoreValueCodec.readDefinition(in)).isEqualTo(definition);
         in.expectEnd();
     }
 
@@ -93,7 +96,7 @@ class CommandCodecTest {
     }
 
     private static <T> void covers(Class<T> sealed, Map<Class<?>, Arbitrary<? extends T>> byType) {
-        assertThat(byType.keySet()).containsExactlyInAnyOrder(sealed.getPermittedSubclasses());
+        assertThat(byType.keySet()).containsExactlyInAnyOrderElementsOf(ShardSamples.casesOf(sealed));
         byType.forEach((type, arbitrary) -> assertThat(arbitrary.sample()).isInstanceOf(type));
     }
 
@@ -116,7 +119,7 @@ class CommandCodecTest {
     }
 
     private static LogEntry entryOf(Command command) {
-        return command instanceof Command.Register
+        return command instanceof ControlCommand.Register
                 ? LogEntry.registration(1)
                 : new LogEntry(1, new ClientId(1, 2), 1, 0, List.of(command));
     }
@@ -191,7 +194,7 @@ class CommandCodecTest {
 
     @Test
     void anotherVersionAndAnUnknownTagAreNamed() {
-        byte[] bytes = array(CommandCodec.encode(entryOf(new Command.Tick())));
+        byte[] bytes = array(CommandCodec.encode(entryOf(new ControlCommand.Tick())));
         bytes[8] = 2;
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(CorruptDataException.class)
@@ -210,7 +213,7 @@ class CommandCodecTest {
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(CorruptDataException.class)
                 .hasMessageContaining("Register is the only command allowed");
-        byte[] ofASession = array(CommandCodec.encode(entryOf(new Command.Tick())));
+        byte[] ofASession = array(CommandCodec.encode(entryOf(new ControlCommand.Tick())));
         ofASession[ofASession.length - 1] = (byte) 9; // a registration
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(ofASession)))
                 .isInstanceOf(CorruptDataException.class)
@@ -219,7 +222,7 @@ class CommandCodecTest {
 
     @Test
     void bytesAfterTheEndAreRefused() {
-        byte[] bytes = array(CommandCodec.encode(entryOf(new Command.Tick())));
+        byte[] bytes = array(CommandCodec.encode(entryOf(new ControlCommand.Tick())));
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(java.util.Arrays.copyOf(bytes, bytes.length + 1))))
                 .isInstanceOf(CorruptDataException.class);
     }
@@ -232,7 +235,7 @@ class CommandCodecTest {
 
     @Test
     void theErrorForAnUnregisteredClientDoesNotEchoItsCommand() {
-        Command create = new Command.CreateCache(CacheDefinition.named("forged\nlog line"));
+        Command create = new ControlCommand.CreateCache(CacheDefinition.named("forged\nlog line"));
         ClientId unregistered = LogEntry.registration(0).client();
         assertThatThrownBy(() -> new LogEntry(0, unregistered, 0, 0, List.of(create)))
                 .hasMessageContaining("CreateCache")
@@ -241,12 +244,12 @@ class CommandCodecTest {
 
     @Test
     void unversionedCommandsWithTheTagsOfLevel4AreRefused() {
-        Bytes plain = EncodedCommands.of(new Command.SoftUnlock(new LockId(1, 1), List.of(), List.of()));
+        Bytes plain = EncodedCommands.of(new SoftLockCommand.SoftUnlock(new LockId(1, 1), List.of(), List.of()));
         byte[] unlock = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 1); // an empty list
         unlock[0] = 21;
-        byte[] load = EncodedCommands.of(new Command.PutFromLoad(new Slot(1, plain), 1, plain, 0))
+        byte[] load = EncodedCommands.of(new LoadCommand.PutFromLoad(new Slot(1, plain), 1, plain, 0))
                 .unwrap();
-        ByteBuffer.wrap(load).putLong(load.length - Long.BYTES, Command.PutFromLoad.NO_VERSION);
+        ByteBuffer.wrap(load).putLong(load.length - Long.BYTES, LoadCommand.PutFromLoad.NO_VERSION);
         for (byte[] bytes : List.of(unlock, load)) {
             assertThatThrownBy(() -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))
                     .isInstanceOf(CorruptDataException.class)
@@ -256,7 +259,7 @@ class CommandCodecTest {
 
     @Test
     void aLevel1SoftLockWithTheTagOfLevel4IsRefused() {
-        Bytes plain = EncodedCommands.of(new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of()));
+        Bytes plain = EncodedCommands.of(new SoftLockCommand.SoftLock(new LockId(1, 1), 1, List.of(), List.of()));
         byte[] bytes = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 2); // two empty lists
         bytes[0] = 20;
         assertThatThrownBy(() -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -90,7 +91,7 @@ class FrozenFeatureLevelTest {
     void newFormsOfReleasedCommandsNeedTheNextLevel() throws IOException {
         List<LogEntry> golden = GoldenBytesTest.goldenEntries();
         assertThat(commands(golden.subList(FROZEN_GOLDEN_ENTRIES, golden.size())))
-                .allMatch(command -> command.level() > FROZEN_LEVEL || command instanceof Command.SetLevel);
+                .allMatch(command -> command.level() > FROZEN_LEVEL || command instanceof ControlCommand.SetLevel);
     }
 
     @Test
@@ -105,19 +106,19 @@ class FrozenFeatureLevelTest {
         List<LogEntry> golden = GoldenBytesTest.goldenEntries();
         assertThat(commands(golden.subList(0, LEVEL_2_GOLDEN_ENTRIES))).allMatch(command -> command.level() <= 2);
         assertThat(commands(golden.subList(LEVEL_2_GOLDEN_ENTRIES, LEVEL_3_GOLDEN_ENTRIES)))
-                .filteredOn(command -> !(command instanceof Command.SetLevel))
+                .filteredOn(command -> !(command instanceof ControlCommand.SetLevel))
                 .allMatch(command -> command.level() == 3);
         assertThat(commands(golden.subList(LEVEL_3_GOLDEN_ENTRIES, FROZEN_GOLDEN_ENTRIES)))
-                .filteredOn(command -> !(command instanceof Command.SetLevel))
+                .filteredOn(command -> !(command instanceof ControlCommand.SetLevel))
                 .allMatch(command -> command.level() == 4);
     }
 
     /** Catches a new encoding of an existing type, too. */
     @ParameterizedTest
     @CsvSource({
-        "wire.CommandCodec$CommandTag, 23",
-        "wire.CommandCodec$ConditionTag, 9",
-        "wire.CommandCodec$MutationTag, 6",
+        "wire.CommandTag, 23",
+        "wire.WriteCodec$ConditionTag, 9",
+        "wire.WriteCodec$MutationTag, 6",
         "wire.ShardCodec$StepTag, 15",
         "wire.RecoveryCodec$Tag, 9",
         "core.Command$Returning, 2",

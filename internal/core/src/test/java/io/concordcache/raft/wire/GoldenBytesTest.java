@@ -8,6 +8,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
@@ -72,7 +73,7 @@ class GoldenBytesTest {
     /** What release 0.7.0 means by the tags that this release reads, but does not write. */
     private static final Map<String, Request> SYNONYMS = Map.of(
             "STATUS_WITH_CLIENTS",
-            new Request.Status(),
+            new StatusRequest.Status(),
             "READ_UNDER_LEASE",
             new Request.Read(7, List.of(Bytes.wrap(new byte[] {1, 2})), ReadLevel.LINEARIZABLE, 0));
 
@@ -123,7 +124,7 @@ class GoldenBytesTest {
             }
         }
         for (Class<?> sealed : List.of(Command.class, Condition.class, Mutation.class)) {
-            assertThat(met).as("a golden line for each").contains(sealed.getPermittedSubclasses());
+            assertThat(met).as("a golden line for each").containsAll(ShardSamples.casesOf(sealed));
         }
     }
 
@@ -139,7 +140,7 @@ class GoldenBytesTest {
         assertThat(entries(lines.subList(end, lines.size())))
                 .flatMap(LogEntry::commands)
                 .isNotEmpty()
-                .allMatch(command -> command.level() > 1 || command instanceof Command.SetLevel);
+                .allMatch(command -> command.level() > 1 || command instanceof ControlCommand.SetLevel);
     }
 
     private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
@@ -230,7 +231,7 @@ class GoldenBytesTest {
     @Test
     void envelopesRoundTrip() throws IOException {
         Envelope envelope = new Envelope(new ClusterId(0x0123456789abcdefL, 2), "m1");
-        Request request = new Request.Position("m2");
+        Request request = new PeerRequest.Position("m2");
         assertThat(messagesOfAllReleases("envelope")).singleElement().satisfies(bytes -> {
             assertThat(RequestCodec.decode(ByteBuffer.wrap(bytes)))
                     .isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, request, null, envelope));

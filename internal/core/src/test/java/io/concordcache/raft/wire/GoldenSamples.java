@@ -7,8 +7,10 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -16,6 +18,7 @@ import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.core.WriteCheck;
 import java.util.List;
@@ -61,41 +64,41 @@ final class GoldenSamples {
                             new Command.Write(CACHE, VALUE, Condition.PRESENT, Mutation.REMOVE)))),
             entry(new Command.Batch(CACHE, List.of())),
             entry(new Command.Clear(CACHE)),
-            entry(new Command.CreateCache(CacheDefinition.named("cache"))),
-            entry(new Command.CreateCache(new CacheDefinition(
+            entry(new ControlCommand.CreateCache(CacheDefinition.named("cache"))),
+            entry(new ControlCommand.CreateCache(new CacheDefinition(
                     "größe",
                     new ExpiryRule(Expiry.after(1_000), Expiry.UNCHANGED, Expiry.after(0)),
                     1_000,
                     1L << 40,
                     new TreeMap<>(Map.of("a", "1", "b", ""))))),
-            entry(new Command.DestroyCache(CACHE)),
-            entry(new Command.Tick()),
+            entry(new ControlCommand.DestroyCache(CACHE)),
+            entry(new ControlCommand.Tick()),
             entry(new Command.LockKey(CACHE, KEY, 5_000)),
             entry(new Command.UnlockKey(CACHE, KEY, CACHE + 1)),
             new LogEntry(-1, new ClientId(-1, Long.MIN_VALUE), Long.MAX_VALUE, 300, List.of()),
-            entry(new Command.Tick(), new Command.Clear(CACHE), new Command.Tick()),
+            entry(new ControlCommand.Tick(), new Command.Clear(CACHE), new ControlCommand.Tick()),
             entry(new Command.Part(CACHE, 1, 3, VALUE)),
             LogEntry.registration(1_700_000_000_000L),
-            entry(new Command.RenewLease("m1", -5, 1_000)),
-            entry(new Command.SoftLock(
+            entry(new ControlCommand.RenewLease("m1", -5, 1_000)),
+            entry(new SoftLockCommand.SoftLock(
                     new LockId(-1, 300), 60_000, List.of(new Slot(CACHE, KEY)), List.of(CACHE, CACHE + 1))),
-            entry(new Command.SoftUnlock(
+            entry(new SoftLockCommand.SoftUnlock(
                     new LockId(7, 0),
-                    List.of(new Command.Fill(new Slot(CACHE, KEY), VALUE)),
+                    List.of(new SoftLockCommand.Fill(new Slot(CACHE, KEY), VALUE)),
                     List.of(new Slot(CACHE + 1, VALUE)))),
-            entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 1_700_000_000_000L << 20, VALUE)),
-            entry(new Command.Invalidate(new Slot(CACHE, KEY))));
+            entry(new LoadCommand.PutFromLoad(new Slot(CACHE, KEY), 1_700_000_000_000L << 20, VALUE)),
+            entry(new LoadCommand.Invalidate(new Slot(CACHE, KEY))));
 
     static final List<LogEntry> LEVEL_4_ENTRIES = List.of(
-            entry(new Command.SetLevel(4)),
-            entry(new Command.SoftLock(
+            entry(new ControlCommand.SetLevel(4)),
+            entry(new SoftLockCommand.SoftLock(
                     new LockId(7, 1),
                     60_000,
                     List.of(new Slot(CACHE, KEY)),
                     List.of(CACHE + 1),
                     List.of(new PrefixLock(CACHE, KEY, Long.MAX_VALUE, List.of(VALUE, KEY))),
                     List.of())),
-            entry(new Command.SoftLock(
+            entry(new SoftLockCommand.SoftLock(
                     new LockId(7, 1),
                     60_000,
                     List.of(),
@@ -104,12 +107,12 @@ final class GoldenSamples {
                     List.of(
                             new WriteCheck(new Slot(CACHE, KEY), false, 5),
                             new WriteCheck(new Slot(CACHE, VALUE), true, 6)))),
-            entry(new Command.SoftUnlock(
+            entry(new SoftLockCommand.SoftUnlock(
                     new LockId(7, 1),
-                    List.of(new Command.Fill(new Slot(CACHE, KEY), VALUE)),
+                    List.of(new SoftLockCommand.Fill(new Slot(CACHE, KEY), VALUE)),
                     List.of(new Slot(CACHE + 1, VALUE)),
-                    List.of(new Command.VersionFloor(new Slot(CACHE, KEY), -2, 60_000)))),
-            entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 5, VALUE, 6)),
+                    List.of(new SoftLockCommand.VersionFloor(new Slot(CACHE, KEY), -2, 60_000)))),
+            entry(new LoadCommand.PutFromLoad(new Slot(CACHE, KEY), 5, VALUE, 6)),
             entry(new Command.Write(
                     CACHE, KEY, new Condition.NotRemoved(5, 6), new Mutation.Extend(Expiry.BY_RULE, 1, 7))),
             entry(new Command.Write(
@@ -124,16 +127,16 @@ final class GoldenSamples {
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
         ClientId client = new ClientId(1, 2);
         machine.restore(0).session(client, 0, 0);
-        Command create = new Command.CreateCache(CacheDefinition.named("region"));
-        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new Command.SetLevel(2), create)));
+        Command create = new ControlCommand.CreateCache(CacheDefinition.named("region"));
+        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new ControlCommand.SetLevel(2), create)));
         long cache = machine.state().cache("region").id();
         List<Slot> contended = List.of(new Slot(cache, KEY));
         List<Command> commands = List.of(
-                new Command.SoftLock(new LockId(7, 1), 60_000, contended, List.of()),
-                new Command.SoftLock(new LockId(7, 2), 60_000, contended, List.of()),
-                new Command.SoftUnlock(new LockId(7, 3), List.of(), List.of()),
-                new Command.Invalidate(new Slot(cache, VALUE)),
-                new Command.RenewLease("m1", 5, 1_000),
+                new SoftLockCommand.SoftLock(new LockId(7, 1), 60_000, contended, List.of()),
+                new SoftLockCommand.SoftLock(new LockId(7, 2), 60_000, contended, List.of()),
+                new SoftLockCommand.SoftUnlock(new LockId(7, 3), List.of(), List.of()),
+                new LoadCommand.Invalidate(new Slot(cache, VALUE)),
+                new ControlCommand.RenewLease("m1", 5, 1_000),
                 new Command.Part(0, 0, 2, VALUE));
         machine.state().leases().put("m1", 1_000L);
         machine.apply(new LogEntry(1_001, client, 2, 1, commands));
@@ -148,10 +151,10 @@ final class GoldenSamples {
         List<PrefixLock> released = List.of(new PrefixLock(cache, VALUE, 0, List.of()));
         List<WriteCheck> checks = List.of(new WriteCheck(new Slot(cache, KEY), true, 0));
         List<Command> commands = List.of(
-                new Command.SetLevel(4),
-                new Command.SoftLock(new LockId(7, 1), 60_000, List.of(), List.of(), held, checks),
-                new Command.SoftLock(new LockId(7, 4), 60_000, List.of(), List.of(), released, List.of()),
-                new Command.SoftUnlock(new LockId(7, 4), List.of(), List.of()));
+                new ControlCommand.SetLevel(4),
+                new SoftLockCommand.SoftLock(new LockId(7, 1), 60_000, List.of(), List.of(), held, checks),
+                new SoftLockCommand.SoftLock(new LockId(7, 4), 60_000, List.of(), List.of(), released, List.of()),
+                new SoftLockCommand.SoftUnlock(new LockId(7, 4), List.of(), List.of()));
         machine.apply(new LogEntry(1_002, new ClientId(1, 2), 3, 2, commands));
         return machine;
     }
@@ -160,10 +163,10 @@ final class GoldenSamples {
     static CacheMachine machineWithFloors() {
         CacheMachine machine = machineWithPrefixes();
         long cache = machine.state().cache("region").id();
-        List<Command.VersionFloor> floors = List.of(
-                new Command.VersionFloor(new Slot(cache, VALUE), -2, Long.MAX_VALUE),
-                new Command.VersionFloor(new Slot(cache, KEY), 6, 60_000));
-        Command unlock = new Command.SoftUnlock(new LockId(7, 2), List.of(), List.of(), floors);
+        List<SoftLockCommand.VersionFloor> floors = List.of(
+                new SoftLockCommand.VersionFloor(new Slot(cache, VALUE), -2, Long.MAX_VALUE),
+                new SoftLockCommand.VersionFloor(new Slot(cache, KEY), 6, 60_000));
+        Command unlock = new SoftLockCommand.SoftUnlock(new LockId(7, 2), List.of(), List.of(), floors);
         machine.apply(new LogEntry(1_003, new ClientId(1, 2), 4, 3, List.of(unlock)));
         return machine;
     }
@@ -179,7 +182,7 @@ final class GoldenSamples {
     /** Returns a state whose write history has only the eviction of an old entry with access expiry. */
     static CacheMachine machineWithAnEviction() {
         CacheMachine machine = machineAtLevel4(
-                new Command.CreateCache(new CacheDefinition("c", ACCESSED, 10, 1_000, new TreeMap<>())));
+                new ControlCommand.CreateCache(new CacheDefinition("c", ACCESSED, 10, 1_000, new TreeMap<>())));
         long cache = machine.state().cache("c").id();
         Command put = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.BY_RULE));
         machine.apply(new LogEntry(1_001, new ClientId(1, 2), 3, 2, List.of(put)));
@@ -202,7 +205,7 @@ final class GoldenSamples {
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
         ClientId client = new ClientId(1, 2);
         machine.restore(0).session(client, 0, 0);
-        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new Command.SetLevel(4))));
+        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new ControlCommand.SetLevel(4))));
         machine.apply(new LogEntry(1_000, client, 2, 1, List.of(commands)));
         return machine;
     }

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
@@ -63,12 +64,13 @@ class RpcCodecTest {
 
     static Stream<Request> requests() {
         return Stream.of(
-                new Request.Probe(null),
-                new Request.Probe(new Request.PeerIdentity(M, -5, List.of(M, N))),
-                new Request.Probe(null, true),
-                new Request.Position("m"),
+                new PeerRequest.Probe(null),
+                new PeerRequest.Probe(new PeerRequest.PeerIdentity(M, -5, List.of(M, N))),
+                new PeerRequest.Probe(null, true),
+                new PeerRequest.Position("m"),
                 new Request.Append(
-                        new LogEntry(0, ClientId.of(9), 3, 2, List.of(new Command.Tick(), new Command.Clear(5))), "m"),
+                        new LogEntry(0, ClientId.of(9), 3, 2, List.of(new ControlCommand.Tick(), new Command.Clear(5))),
+                        "m"),
                 new Request.Append(LogEntry.registration(0), "m", true),
                 new Request.Read(7, List.of(KEY, Bytes.EMPTY), ReadLevel.SESSION, 12),
                 new Request.ResumableLease("client", -3, 500, new Request.AccessSample(Map.of(7L, List.of(KEY)))),
@@ -78,62 +80,62 @@ class RpcCodecTest {
                         List.of(new Request.ConditionalRead(7, List.of(KEY), List.of(-1L), 0, -3))),
                 new Request.InvalidationAck(-3, 9, true),
                 new Request.AccessSample(Map.of(7L, List.of(KEY, Bytes.EMPTY, KEY), -8L, List.of())),
-                new Request.Caches(),
-                new Request.CachesProbe(-7),
+                new CatalogRequest.Caches(),
+                new CatalogRequest.CachesProbe(-7),
                 new Request.Relay("b:1"),
                 new Request.Fence(),
-                new Request.Keys(7, ReadLevel.EVENTUAL, 0),
-                new Request.Subscribe(7),
-                new Request.Resume(7, null),
-                new Request.Resume(7, new ChangeCursor(new ClusterId(1, 2), 3, 4, 5)),
-                new Request.Watch(List.of(7L)),
-                new Request.ReadChanges(7, new ChangeCursor(new ClusterId(1, 2), 3, 4, 5), null),
-                new Request.Progress(-7, 12, 1000),
-                new Request.Status(),
-                new Request.Activity(),
-                new Request.Usage(),
-                new Request.Readiness(7),
+                new StreamRequest.Keys(7, ReadLevel.EVENTUAL, 0),
+                new StreamRequest.Subscribe(7),
+                new StreamRequest.Resume(7, null),
+                new StreamRequest.Resume(7, new ChangeCursor(new ClusterId(1, 2), 3, 4, 5)),
+                new StreamRequest.Watch(List.of(7L)),
+                new StreamRequest.ReadChanges(7, new ChangeCursor(new ClusterId(1, 2), 3, 4, 5), null),
+                new StreamRequest.Progress(-7, 12, 1000),
+                new StatusRequest.Status(),
+                new StatusRequest.Activity(),
+                new StatusRequest.Usage(),
+                new PeerRequest.Readiness(7),
                 new Request.PreferLeader(),
-                new Request.SomeCaches(List.of("a"), List.of(7L)),
-                new Request.SomeCachesProbe(List.of(7L), 1),
-                new Request.Introduction(
+                new CatalogRequest.SomeCaches(List.of("a"), List.of(7L)),
+                new CatalogRequest.SomeCachesProbe(List.of(7L), 1),
+                new StatusRequest.Introduction(
                         "c", "0.7.0", List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 1, 2))),
-                new Request.Diagnostics(List.of("m")),
-                new Request.AbsenceCause(7, Bytes.wrap(new byte[] {1})),
-                new Request.Releases(List.of("m")),
-                new Request.UsageReport(
+                new StatusRequest.Diagnostics(List.of("m")),
+                new StatusRequest.AbsenceCause(7, Bytes.wrap(new byte[] {1})),
+                new StatusRequest.Releases(List.of("m")),
+                new StatusRequest.UsageReport(
                         Map.of(7L, new ReadCounts(1, 2)),
                         List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3))),
-                new Request.ReportingProbe(Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
-                new Request.AddMember(N),
-                new Request.RemoveMember("m"),
-                new Request.Transfer(""),
-                new Request.RaiseLevel(2),
-                new Request.Memory(),
-                new Request.ServerDefinition("c"),
+                new StatusRequest.ReportingProbe(Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
+                new AdminRequest.AddMember(N),
+                new AdminRequest.RemoveMember("m"),
+                new AdminRequest.Transfer(""),
+                new AdminRequest.RaiseLevel(2),
+                new StatusRequest.Memory(),
+                new CatalogRequest.ServerDefinition("c"),
                 new Request.Forward(LogEntry.registration(0)),
-                new Request.Shard(),
-                new Request.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
-                new Request.Export(-7, 3, null),
-                new Request.Export(-7, 3, KEY),
-                new Request.Recover(),
-                new Request.OpenStream(new Request.Backup(), true, null, 1),
-                new Request.OpenStream(
-                        new Request.Subscribe(3),
+                new CatalogRequest.Shard(),
+                new AdminRequest.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
+                new AdminRequest.Export(-7, 3, null),
+                new AdminRequest.Export(-7, 3, KEY),
+                new AdminRequest.Recover(),
+                new StreamRequest.OpenStream(new StreamRequest.Backup(), true, null, 1),
+                new StreamRequest.OpenStream(
+                        new StreamRequest.Subscribe(3),
                         false,
                         new StreamFilter(7, Set.of(Change.Kind.CREATED), true),
                         1 << 20),
-                new Request.StreamCredit(5),
-                new Request.CancelStream(),
-                new Request.WatchHistory(),
-                new Request.PreviewRecovery(),
-                new Request.PreviewRemoval("m"),
-                new Request.Starting(new Member("m", "h", 1)),
-                new Request.ReplaceVoter("m"),
-                new Request.Snapshot("m"),
-                new Request.Backup(),
-                new Request.Fetch(5, -1, -1, 0),
-                new Request.Fetch(5, 2, 7, 1 << 20),
+                new StreamRequest.StreamCredit(5),
+                new StreamRequest.CancelStream(),
+                new StreamRequest.WatchHistory(),
+                new AdminRequest.PreviewRecovery(),
+                new AdminRequest.PreviewRemoval("m"),
+                new PeerRequest.Starting(new Member("m", "h", 1)),
+                new AdminRequest.ReplaceVoter("m"),
+                new AdminRequest.Snapshot("m"),
+                new StreamRequest.Backup(),
+                new PeerRequest.Fetch(5, -1, -1, 0),
+                new PeerRequest.Fetch(5, 2, 7, 1 << 20),
                 new Request.Token("0123456789abcdef"));
     }
 
@@ -308,15 +310,15 @@ class RpcCodecTest {
     @Test
     void anOversizedUsageReportIsRefused() {
         List<RoleUse> roles =
-                Collections.nCopies(Request.UsageReport.MAX_ITEMS + 1, new RoleUse("r", "R", 1, Map.of(), 0, 0));
-        ByteBuffer bytes = RequestCodec.encode("cluster", new Request.UsageReport(Map.of(), roles));
+                Collections.nCopies(StatusRequest.UsageReport.MAX_ITEMS + 1, new RoleUse("r", "R", 1, Map.of(), 0, 0));
+        ByteBuffer bytes = RequestCodec.encode("cluster", new StatusRequest.UsageReport(Map.of(), roles));
 
         assertThatThrownBy(() -> RequestCodec.decode(bytes)).isInstanceOf(CorruptDataException.class);
     }
 
     @Test
     void anotherVersionIsNamed() {
-        byte[] bytes = bytes(RequestCodec.encode("cluster", new Request.Status()));
+        byte[] bytes = bytes(RequestCodec.encode("cluster", new StatusRequest.Status()));
         bytes[0] = 9;
         assertThatThrownBy(() -> RequestCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(CorruptDataException.class)

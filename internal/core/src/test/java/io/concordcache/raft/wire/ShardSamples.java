@@ -7,6 +7,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
@@ -112,8 +113,8 @@ public final class ShardSamples {
         ClientId client = new ClientId(1, 2);
         machine.restore(0).session(client, 0, 0);
         Log log = new Log(machine, client);
-        log.apply(new Command.SetLevel(2));
-        long id = Partition.idOf(log.apply(new Command.CreateCache(INFO.definition())));
+        log.apply(new ControlCommand.SetLevel(2));
+        long id = Partition.idOf(log.apply(new ControlCommand.CreateCache(INFO.definition())));
         Bytes kept = Bytes.wrap(new byte[] {1});
         log.apply(new Command.Write(id, kept, Condition.ANY, new Mutation.Put(VALUE, Expiry.ETERNAL)));
         log.step(new ShardCommand.SetTopology(new Topology(1, TOPOLOGY.shards(), false, true)));
@@ -132,17 +133,17 @@ public final class ShardSamples {
         ClientId client = new ClientId(1, 2);
         machine.restore(0).session(client, 0, 0);
         Log log = new Log(machine, client);
-        log.apply(new Command.SetLevel(3));
+        log.apply(new ControlCommand.SetLevel(3));
         log.step(new RecoveryStep.Enroll(0, Topology.INITIAL, REGISTRY));
-        log.apply(new Command.DestroyCache(log.apply(new Command.CreateCache(INFO.definition()))));
-        long id = Partition.idOf(log.apply(new Command.CreateCache(INFO.definition())));
+        log.apply(new ControlCommand.DestroyCache(log.apply(new ControlCommand.CreateCache(INFO.definition()))));
+        long id = Partition.idOf(log.apply(new ControlCommand.CreateCache(INFO.definition())));
         log.apply(new Command.Write(id, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.ETERNAL)));
         log.step(new RecoveryStep.Suspend());
         return machine;
     }
 
     /** Returns the records that implement a sealed type. */
-    static List<Class<?>> casesOf(Class<?> type) {
+    public static List<Class<?>> casesOf(Class<?> type) {
         return type.isSealed()
                 ? Stream.of(type.getPermittedSubclasses())
                         .flatMap(each -> casesOf(each).stream())

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LogEntry;
@@ -45,7 +46,7 @@ class SnapshotCodecTest {
                         client,
                         1,
                         0,
-                        List.of(new Command.CreateCache(new CacheDefinition(
+                        List.of(new ControlCommand.CreateCache(new CacheDefinition(
                                 "first",
                                 new ExpiryRule(Expiry.after(500), Expiry.UNCHANGED, Expiry.ETERNAL),
                                 10,
@@ -73,7 +74,7 @@ class SnapshotCodecTest {
                 List.of(
                         new Command.LockKey(cache, key, 100),
                         new Command.Write(cache, Bytes.EMPTY, Condition.ANY, put),
-                        new Command.CreateCache(CacheDefinition.named("second")))));
+                        new ControlCommand.CreateCache(CacheDefinition.named("second")))));
         return machine;
     }
 
@@ -81,7 +82,7 @@ class SnapshotCodecTest {
         CacheMachine machine = sample();
         long cache = machine.state().cache("first").id();
         Command remove = new Command.Write(cache, Bytes.wrap(new byte[] {7}), Condition.ANY, Mutation.REMOVE);
-        machine.apply(new LogEntry(1_003, new ClientId(1, 2), 3, 2, List.of(new Command.SetLevel(2), remove)));
+        machine.apply(new LogEntry(1_003, new ClientId(1, 2), 3, 2, List.of(new ControlCommand.SetLevel(2), remove)));
         return machine;
     }
 

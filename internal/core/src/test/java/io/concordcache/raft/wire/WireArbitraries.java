@@ -5,13 +5,16 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.WriteCheck;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -80,26 +83,26 @@ final class WireArbitraries {
                 ids.flatMap(
                         id -> writes(id).list().ofMaxSize(5).map(writes -> new Command.Batch(id, distinct(writes)))));
         all.put(Command.Clear.class, ids.map(Command.Clear::new));
-        all.put(Command.CreateCache.class, definitions().map(Command.CreateCache::new));
-        all.put(Command.DestroyCache.class, ids.map(Command.DestroyCache::new));
+        all.put(ControlCommand.CreateCache.class, definitions().map(ControlCommand.CreateCache::new));
+        all.put(ControlCommand.DestroyCache.class, ids.map(ControlCommand.DestroyCache::new));
         all.put(
-                Command.FenceLoads.class,
-                Combinators.combine(ids, bytes().list().ofMaxSize(3)).as(Command.FenceLoads::new));
+                LoadCommand.FenceLoads.class,
+                Combinators.combine(ids, bytes().list().ofMaxSize(3)).as(LoadCommand.FenceLoads::new));
         all.put(
-                Command.BeginUpdate.class,
+                SoftLockCommand.BeginUpdate.class,
                 Combinators.combine(
                                 ids, Arbitraries.of(true, false), bytes().list().ofMaxSize(3))
                         .as((id, isWhole, keys) ->
-                                new Command.BeginUpdate(id, new LockId(~id, 1), 30_000, isWhole, keys)));
+                                new SoftLockCommand.BeginUpdate(id, new LockId(~id, 1), 30_000, isWhole, keys)));
         all.put(
-                Command.EndUpdate.class,
+                SoftLockCommand.EndUpdate.class,
                 all.get(Command.Batch.class)
                         .map(Command.Batch.class::cast)
-                        .map(batch -> new Command.EndUpdate(
+                        .map(batch -> new SoftLockCommand.EndUpdate(
                                 batch.cacheId(), new LockId(-1, 2), batch.cacheId() % 2 == 0, batch.writes())));
-        all.put(Command.SetLevel.class, Arbitraries.just(new Command.SetLevel(2)));
+        all.put(ControlCommand.SetLevel.class, Arbitraries.just(new ControlCommand.SetLevel(2)));
         all.put(Command.Sharding.class, Arbitraries.of(ShardSamples.STEPS).map(Command.Sharding::new));
-        all.put(Command.Tick.class, Arbitraries.just(new Command.Tick()));
+        all.put(ControlCommand.Tick.class, Arbitraries.just(new ControlCommand.Tick()));
         all.put(
                 Command.LockKey.class,
                 Combinators.combine(ids, bytes(), Arbitraries.longs().between(0, Long.MAX_VALUE))
@@ -108,25 +111,25 @@ final class WireArbitraries {
                 Command.Part.class,
                 Combinators.combine(ids, Arbitraries.integers().between(0, 9), bytes())
                         .as((id, index, content) -> new Command.Part(id, index, 10, content)));
-        all.put(Command.Register.class, Arbitraries.just(new Command.Register()));
+        all.put(ControlCommand.Register.class, Arbitraries.just(new ControlCommand.Register()));
         all.put(
-                Command.RenewLease.class,
+                ControlCommand.RenewLease.class,
                 Combinators.combine(texts(), ids, Arbitraries.longs().between(0, Long.MAX_VALUE))
-                        .as(Command.RenewLease::new));
+                        .as(ControlCommand.RenewLease::new));
         Arbitrary<LockId> lockIds = Combinators.combine(ids, Arbitraries.longs().between(0, Long.MAX_VALUE))
                 .as(LockId::new);
         Arbitrary<Slot> slots = Combinators.combine(ids, bytes()).as(Slot::new);
         Arbitrary<PrefixLock> prefixes = Combinators.combine(
                         ids, bytes(), ids, bytes().list().ofMaxSize(3))
                 .as(PrefixLock::new);
-        Arbitrary<Long> rowVersions = Arbitraries.oneOf(ids, Arbitraries.just(Command.PutFromLoad.NO_VERSION));
-        Arbitrary<Command.VersionFloor> floors = Combinators.combine(
+        Arbitrary<Long> rowVersions = Arbitraries.oneOf(ids, Arbitraries.just(LoadCommand.PutFromLoad.NO_VERSION));
+        Arbitrary<SoftLockCommand.VersionFloor> floors = Combinators.combine(
                         slots, rowVersions, Arbitraries.longs().greaterOrEqual(0))
-                .as(Command.VersionFloor::new);
+                .as(SoftLockCommand.VersionFloor::new);
         Arbitrary<WriteCheck> checks =
                 Combinators.combine(slots, Arbitraries.of(true, false), ids).as(WriteCheck::new);
         all.put(
-                Command.SoftLock.class,
+                SoftLockCommand.SoftLock.class,
                 Combinators.combine(
                                 lockIds,
                                 Arbitraries.longs().between(0, Long.MAX_VALUE),
@@ -134,27 +137,27 @@ final class WireArbitraries {
                                 ids.list().ofMaxSize(3),
                                 prefixes.list().ofMaxSize(2),
                                 checks.list().ofMaxSize(2))
-                        .as(Command.SoftLock::new));
+                        .as(SoftLockCommand.SoftLock::new));
         all.put(
-                Command.SoftUnlock.class,
+                SoftLockCommand.SoftUnlock.class,
                 Combinators.combine(
                                 lockIds,
                                 slots.list().uniqueElements().ofMaxSize(7),
                                 Arbitraries.integers().between(0, 7),
                                 bytes(),
                                 floors.list().ofMaxSize(2))
-                        .as((id, some, fills, value, versions) -> new Command.SoftUnlock(
+                        .as((id, some, fills, value, versions) -> new SoftLockCommand.SoftUnlock(
                                 id,
                                 some.stream()
                                         .limit(fills)
-                                        .map(slot -> new Command.Fill(slot, value))
+                                        .map(slot -> new SoftLockCommand.Fill(slot, value))
                                         .toList(),
                                 some.stream().skip(fills).toList(),
                                 versions)));
         all.put(
-                Command.PutFromLoad.class,
-                Combinators.combine(slots, ids, bytes(), rowVersions).as(Command.PutFromLoad::new));
-        all.put(Command.Invalidate.class, slots.map(Command.Invalidate::new));
+                LoadCommand.PutFromLoad.class,
+                Combinators.combine(slots, ids, bytes(), rowVersions).as(LoadCommand.PutFromLoad::new));
+        all.put(LoadCommand.Invalidate.class, slots.map(LoadCommand.Invalidate::new));
         all.put(Command.UnlockKey.class, Combinators.combine(ids, bytes(), ids).as(Command.UnlockKey::new));
         return all;
     }
@@ -202,7 +205,7 @@ final class WireArbitraries {
     static Arbitrary<LogEntry> entries() {
         Arbitrary<LogEntry> registrations = Combinators.combine(
                         Arbitraries.longs(),
-                        Arbitraries.just((Command) new Command.Register())
+                        Arbitraries.just((Command) new ControlCommand.Register())
                                 .list()
                                 .ofMaxSize(3))
                 .as((millis, commands) -> new LogEntry(millis, ClientId.NONE, 0, 0, commands));
@@ -217,7 +220,7 @@ final class WireArbitraries {
                         Arbitraries.longs().between(1, Long.MAX_VALUE),
                         Arbitraries.longs().between(0, Long.MAX_VALUE),
                         command()
-                                .filter(command -> !(command instanceof Command.Register))
+                                .filter(command -> !(command instanceof ControlCommand.Register))
                                 .list()
                                 .ofMaxSize(5))
                 .as((millis, client, sequence, acknowledged, commands) ->

@@ -6,10 +6,13 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.fuzz.Fuzz;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,7 +58,7 @@ class WireFuzzTest {
     @Property(tries = 1, seed = SEED)
     void chunkedCommands() throws Exception {
         List<byte[]> valid = WireArbitraries.command()
-                .filter(command -> !(command instanceof Command.Part) && !(command instanceof Command.Register))
+                .filter(command -> !(command instanceof Command.Part) && !(command instanceof ControlCommand.Register))
                 .sampleStream()
                 .limit(SAMPLES)
                 .map(command -> EncodedCommands.of(command).unwrap())
@@ -138,10 +141,11 @@ class WireFuzzTest {
                 3,
                 1,
                 List.of(
-                        new Command.RenewLease("m1", 7, 1_000),
-                        new Command.SoftLock(new LockId(8, 1), 500, List.of(new Slot(cache, key)), List.of(cache)),
-                        new Command.Invalidate(new Slot(cache, key)),
-                        new Command.SoftUnlock(new LockId(8, 2), List.of(), List.of()),
+                        new ControlCommand.RenewLease("m1", 7, 1_000),
+                        new SoftLockCommand.SoftLock(
+                                new LockId(8, 1), 500, List.of(new Slot(cache, key)), List.of(cache)),
+                        new LoadCommand.Invalidate(new Slot(cache, key)),
+                        new SoftLockCommand.SoftUnlock(new LockId(8, 2), List.of(), List.of()),
                         new Command.Part(0, 0, 2, Bytes.wrap(new byte[] {1, 2, 3})))));
         return machine;
     }

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.admin;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ public final class AdmissionFailure {
 
     private AdmissionFailure() {}
 
-    /** Returns the response to a failed {@link Request.AddMember}. */
+    /** Returns the response to a failed {@link AdminRequest.AddMember}. */
     public static Response toResponse(StoreException failure) {
         Response response = ResponseMapper.toResponse(failure);
         if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.UNAVAILABLE) {

@@ -7,12 +7,15 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,23 +49,23 @@ public final class AuditFormatter {
 
     /** Describes a request; returns null if it is not administrative. */
     public static @Nullable String describe(Request request) {
-        if (request instanceof Request.AddMember add) {
+        if (request instanceof AdminRequest.AddMember add) {
             return "add member " + add.member();
-        } else if (request instanceof Request.RemoveMember remove) {
+        } else if (request instanceof AdminRequest.RemoveMember remove) {
             return "remove member " + remove.id();
-        } else if (request instanceof Request.ReplaceVoter replace) {
+        } else if (request instanceof AdminRequest.ReplaceVoter replace) {
             return "replace voter " + replace.id();
-        } else if (request instanceof Request.RaiseLevel raise) {
+        } else if (request instanceof AdminRequest.RaiseLevel raise) {
             return "raise the feature level to " + raise.target();
-        } else if (request instanceof Request.Recover) {
+        } else if (request instanceof AdminRequest.Recover) {
             return "recover without the lost members";
-        } else if (request instanceof Request.Transfer transfer) {
+        } else if (request instanceof AdminRequest.Transfer transfer) {
             return "transfer leadership to " + (transfer.id().isEmpty() ? "any" : transfer.id());
-        } else if (request instanceof Request.Snapshot snapshot) {
+        } else if (request instanceof AdminRequest.Snapshot snapshot) {
             return "snapshot of " + (snapshot.id().isEmpty() ? "all" : snapshot.id());
-        } else if (request instanceof Request.Backup) {
+        } else if (request instanceof StreamRequest.Backup) {
             return "backup";
-        } else if (request instanceof Request.ChangeShards asked) {
+        } else if (request instanceof AdminRequest.ChangeShards asked) {
             ShardChange change = asked.change();
             return (change.isDryRun() ? "dry run: " : "")
                     + switch (change.kind()) {
@@ -94,9 +97,9 @@ public final class AuditFormatter {
     }
 
     private static @Nullable String describe(Command command, CacheState state) {
-        if (command instanceof Command.CreateCache create) {
+        if (command instanceof ControlCommand.CreateCache create) {
             return created(create.definition());
-        } else if (command instanceof Command.DestroyCache destroy) {
+        } else if (command instanceof ControlCommand.DestroyCache destroy) {
             return destroyed(state, destroy.cacheId());
         } else if (command instanceof Command.Clear clear) {
             return "clear cache " + name(state, clear.cacheId());

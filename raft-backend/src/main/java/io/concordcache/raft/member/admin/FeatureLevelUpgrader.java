@@ -2,6 +2,7 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.membership.FeatureLevelPolicy;
@@ -77,7 +78,7 @@ public final class FeatureLevelUpgrader {
     private void propose(int target) {
         int before = proposed;
         proposed = Math.max(before, target);
-        Command command = new Command.SetLevel(target);
+        Command command = new ControlCommand.SetLevel(target);
         try {
             var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
         } catch (StoreUnavailableException e) {

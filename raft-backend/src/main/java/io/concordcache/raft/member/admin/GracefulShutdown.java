@@ -7,7 +7,7 @@ import io.concordcache.raft.membership.ShutdownPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.AdminRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -73,8 +73,8 @@ public final class GracefulShutdown {
             try {
                 admin.executeOnLeader(
                         change instanceof ShutdownPolicy.Replace replace
-                                ? new Request.ReplaceVoter(replace.voter().id())
-                                : new Request.RemoveMember(cluster.self().id()),
+                                ? new AdminRequest.ReplaceVoter(replace.voter().id())
+                                : new AdminRequest.RemoveMember(cluster.self().id()),
                         timeout);
                 return;
             } catch (RuntimeException e) { // an election or another change may be in progress

@@ -30,8 +30,11 @@ import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -170,7 +173,7 @@ public final class MemberAdmin
         return collect(
                 ids,
                 ConcordRelease.VERSION,
-                new Request.Releases(List.of()),
+                new StatusRequest.Releases(List.of()),
                 response -> response instanceof Response.Releases known ? known.versions() : Map.of());
     }
 
@@ -179,7 +182,7 @@ public final class MemberAdmin
         return collect(
                 ids,
                 reporter.diagnostics(),
-                new Request.Diagnostics(List.of()),
+                new StatusRequest.Diagnostics(List.of()),
                 response -> response instanceof Response.Diagnostics known ? known.members() : Map.of());
     }
 
@@ -239,7 +242,7 @@ public final class MemberAdmin
     }
 
     private CompletableFuture<MemberStatus> probe(Member member, Response.ProbeResult own) {
-        return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
+        return channels.call(member, new PeerRequest.Probe(null, true), STATUS_TIMEOUT)
                 .handle((response, failure) -> response instanceof Response.ProbeResult here
                         ? statusAt(member, here, own)
                         : MemberStatus.unreachable(member, whyUnreachable(member, failure)));
@@ -271,20 +274,20 @@ public final class MemberAdmin
 
     /** Executes a request from another member, a client or this process. */
     public void administer(Request request) {
-        if (request instanceof Request.AddMember add) {
+        if (request instanceof AdminRequest.AddMember add) {
             add(add.member());
-        } else if (request instanceof Request.RemoveMember remove) {
+        } else if (request instanceof AdminRequest.RemoveMember remove) {
             remove(remove.id());
-        } else if (request instanceof Request.ReplaceVoter replace) {
+        } else if (request instanceof AdminRequest.ReplaceVoter replace) {
             replace(replace.id());
-        } else if (request instanceof Request.RaiseLevel raise) {
+        } else if (request instanceof AdminRequest.RaiseLevel raise) {
             raiseLevel(raise.target());
-        } else if (request instanceof Request.Recover) {
+        } else if (request instanceof AdminRequest.Recover) {
             rejectIfStartEmpty("members recover");
             recovery.recover();
-        } else if (request instanceof Request.Transfer transfer) {
+        } else if (request instanceof AdminRequest.Transfer transfer) {
             transfer(transfer.id());
-        } else if (request instanceof Request.Snapshot snapshot) {
+        } else if (request instanceof AdminRequest.Snapshot snapshot) {
             takeSnapshot(snapshot.id());
         } else {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
@@ -294,14 +297,14 @@ public final class MemberAdmin
     /** Describes what a recovery would do now, or throws its refusal. */
     public Response previewRecovery() {
         rejectIfStartEmpty("members recover");
-        return recovery.preview(newest -> call(newest, new Request.PreviewRecovery(), CHANGE_TIMEOUT));
+        return recovery.preview(newest -> call(newest, new AdminRequest.PreviewRecovery(), CHANGE_TIMEOUT));
     }
 
     /** Describes what the removal of a member would do now, or throws its refusal. */
     public Response previewRemoval(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            return forward(new Request.PreviewRemoval(id), CHANGE_TIMEOUT);
+            return forward(new AdminRequest.PreviewRemoval(id), CHANGE_TIMEOUT);
         }
         Membership now = member.membership();
         Member removed = findByIdOrName(id, now.all());
@@ -324,22 +327,22 @@ public final class MemberAdmin
 
     @Override
     public void addMember(Member added) {
-        administerAudited(new Request.AddMember(added));
+        administerAudited(new AdminRequest.AddMember(added));
     }
 
     @Override
     public void removeMember(String id) {
-        administerAudited(new Request.RemoveMember(id));
+        administerAudited(new AdminRequest.RemoveMember(id));
     }
 
     @Override
     public void recover() {
-        administerAudited(new Request.Recover());
+        administerAudited(new AdminRequest.Recover());
     }
 
     @Override
     public void finalizeUpgrade() {
-        administerAudited(new Request.RaiseLevel(FeatureLevel.LATEST));
+        administerAudited(new AdminRequest.RaiseLevel(FeatureLevel.LATEST));
     }
 
     /** Raises the feature level, without an entry in this member's audit log. */
@@ -348,17 +351,17 @@ public final class MemberAdmin
             levels.raise(target);
             return;
         }
-        forward(new Request.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
+        forward(new AdminRequest.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
     }
 
     @Override
     public void transferLeadership(@Nullable String id) {
-        administerAudited(new Request.Transfer(id == null ? "" : id));
+        administerAudited(new AdminRequest.Transfer(id == null ? "" : id));
     }
 
     @Override
     public void snapshot(@Nullable String id) {
-        administerAudited(new Request.Snapshot(id == null ? "" : id));
+        administerAudited(new AdminRequest.Snapshot(id == null ? "" : id));
     }
 
     /** With {@code start-empty}, members compute a quorum from their list, so no other member may vote. */
@@ -371,7 +374,7 @@ public final class MemberAdmin
     private void add(Member added) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            forward(new Request.AddMember(added), CHANGE_TIMEOUT);
+            forward(new AdminRequest.AddMember(added), CHANGE_TIMEOUT);
             return;
         }
         Addition last = latestAddition;
@@ -391,7 +394,7 @@ public final class MemberAdmin
         }
         Response answer;
         try {
-            answer = channels.callWhenConnected(added, new Request.Probe(null), JOIN_TIMEOUT)
+            answer = channels.callWhenConnected(added, new PeerRequest.Probe(null), JOIN_TIMEOUT)
                     .get(2 * JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreUnavailableException(
@@ -426,7 +429,7 @@ public final class MemberAdmin
     private void remove(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            forward(new Request.RemoveMember(id), CHANGE_TIMEOUT);
+            forward(new AdminRequest.RemoveMember(id), CHANGE_TIMEOUT);
             return;
         }
         Membership now = member.membership();
@@ -458,7 +461,7 @@ public final class MemberAdmin
     private void replace(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            forward(new Request.ReplaceVoter(id), CHANGE_TIMEOUT);
+            forward(new AdminRequest.ReplaceVoter(id), CHANGE_TIMEOUT);
             return;
         }
         Membership now = member.membership();
@@ -529,7 +532,7 @@ public final class MemberAdmin
     private void transfer(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            forward(new Request.Transfer(id), settings.operationTimeout().plus(SUCCESSOR_TIMEOUT));
+            forward(new AdminRequest.Transfer(id), settings.operationTimeout().plus(SUCCESSOR_TIMEOUT));
             return;
         }
         Duration timeout = Collections.min(
@@ -571,7 +574,7 @@ public final class MemberAdmin
                     return;
                 }
             } else {
-                call(member, new Request.Snapshot(member.id()), settings.operationTimeout());
+                call(member, new AdminRequest.Snapshot(member.id()), settings.operationTimeout());
                 if (!all) {
                     return;
                 }

@@ -24,8 +24,8 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.time.Duration;
@@ -335,7 +335,7 @@ public final class MembershipMonitor implements AutoCloseable {
         String refusal = null;
         try {
             Response answer = channels.call(
-                            leader, new Request.AddMember(context.cluster().self()), ADMISSION_TIMEOUT)
+                            leader, new AdminRequest.AddMember(context.cluster().self()), ADMISSION_TIMEOUT)
                     .get(2 * ADMISSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             StoreException failure = ResponseMapper.toException(answer);
             if (failure instanceof RequestRejectedException) {

@@ -14,7 +14,8 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ public final class QuorumRecovery {
      * The target restarts its Raft server, which closes the connection, so it sends either a refusal or no response.
      */
     private void forward(Member newest) {
-        Response answer = channels.call(newest, new Request.Recover(), TIMEOUT)
+        Response answer = channels.call(newest, new AdminRequest.Recover(), TIMEOUT)
                 .handle((response, failure) -> response)
                 .join();
         StoreException failure = answer == null ? null : ResponseMapper.toException(answer);
@@ -119,7 +120,7 @@ public final class QuorumRecovery {
         }
         // Probe the target directly: this member may be dropped and restart meanwhile.
         if (answer == null || failure != null) {
-            await(() -> channels.call(newest, new Request.Probe(null), Duration.ofSeconds(1))
+            await(() -> channels.call(newest, new PeerRequest.Probe(null), Duration.ofSeconds(1))
                     .handle((response, none) -> response instanceof Response.ProbeResult here && here.leader() != null)
                     .join());
         }

@@ -8,6 +8,7 @@ import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class TransferReadiness {
     }
 
     /** On a follower: responds to the leader. Blocks briefly. */
-    public Response.Readiness respond(Request.Readiness request) {
+    public Response.Readiness respond(PeerRequest.Readiness request) {
         Voters voters = replica.member().voters();
         if (voters == null) {
             throw new StoreUnavailableException("this member has stopped, or is in no configuration");
@@ -66,7 +67,8 @@ public final class TransferReadiness {
 
     /** On the leader: asks a voter. Completes normally within a second. */
     CompletableFuture<State> query(Member voter) {
-        Request request = new Request.Readiness(replica.stateMachine().leases().stable());
+        Request request =
+                new PeerRequest.Readiness(replica.stateMachine().leases().stable());
         return channels.call(voter, request, CALL_TIMEOUT)
                 .handle(TransferReadiness::stateOf)
                 .thenCombine(

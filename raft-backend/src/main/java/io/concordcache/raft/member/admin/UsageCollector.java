@@ -6,6 +6,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +49,7 @@ final class UsageCollector {
 
     private CompletableFuture<Response> askForUsage(Member member) {
         boolean wasSilent = silent.contains(member);
-        CompletableFuture<Response> answer = query.apply(member, new Request.Usage())
+        CompletableFuture<Response> answer = query.apply(member, new StatusRequest.Usage())
                 .copy()
                 .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
@@ -75,7 +76,7 @@ final class UsageCollector {
         for (Member member : members) {
             responses.computeIfAbsent(
                     member.id(),
-                    id -> query.apply(member, new Request.Activity())
+                    id -> query.apply(member, new StatusRequest.Activity())
                             .exceptionally(failure -> UNKNOWN)
                             .completeOnTimeout(UNKNOWN, timeout.toNanos(), TimeUnit.NANOSECONDS));
         }

@@ -7,8 +7,8 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,7 @@ public final class LocalListeners {
 
     /** Fetches and publishes the changes that a snapshot at this position skips, or reports them as missed. Blocks. */
     public synchronized void skipTo(
-            ChangeCursor snapshot, Function<Request.ReadChanges, CompletableFuture<Response>> peers) {
+            ChangeCursor snapshot, Function<StreamRequest.ReadChanges, CompletableFuture<Response>> peers) {
         if (leavesLog(snapshot)) {
             published = snapshot;
         } else if (snapshot.isAfter(published)) {
@@ -84,7 +84,10 @@ public final class LocalListeners {
             long deadline = System.nanoTime() + CATCH_UP_NANOS;
             for (long cacheId : cacheIds()) {
                 if (!catchUp(
-                        from, snapshot, deadline, at -> peers.apply(new Request.ReadChanges(cacheId, at, snapshot)))) {
+                        from,
+                        snapshot,
+                        deadline,
+                        at -> peers.apply(new StreamRequest.ReadChanges(cacheId, at, snapshot)))) {
                     hasMissed = true;
                     subscriptions.publishMissed(cacheId);
                 }

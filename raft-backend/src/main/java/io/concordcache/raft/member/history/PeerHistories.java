@@ -4,6 +4,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public final class PeerHistories {
 
     /** Asks all members to watch these caches, and passes on the caches that each of them watches. Never fails. */
     CompletableFuture<Void> watch(List<Long> cacheIds, Consumer<List<Long>> onWatched) {
-        return callAll(new Request.Watch(cacheIds), (peer, response) -> {
+        return callAll(new StreamRequest.Watch(cacheIds), (peer, response) -> {
             if (response instanceof Response.Watched watched) {
                 onWatched.accept(watched.cacheIds());
             }
@@ -49,7 +50,7 @@ public final class PeerHistories {
     }
 
     /** Completes within seconds with a page that advances the cursor, or with another response if no member has one. Never fails. */
-    public CompletableFuture<Response> read(Request.ReadChanges request) {
+    public CompletableFuture<Response> read(StreamRequest.ReadChanges request) {
         Member first = preferred;
         if (first == null) {
             return readFromAny(request);
@@ -60,7 +61,7 @@ public final class PeerHistories {
                         : readFromAny(request));
     }
 
-    private CompletableFuture<Response> readFromAny(Request.ReadChanges request) {
+    private CompletableFuture<Response> readFromAny(StreamRequest.ReadChanges request) {
         preferred = null;
         CompletableFuture<Response> found = new CompletableFuture<>();
         var unused = callAll(request, (peer, response) -> {
@@ -72,7 +73,7 @@ public final class PeerHistories {
                 .thenRun(() -> found.complete(new Response.Done()));
         return found.thenCompose(response -> response instanceof Response.ChangePage || !isAnyAwaited()
                 ? CompletableFuture.completedFuture(response)
-                : new CompletableFuture<Request.ReadChanges>()
+                : new CompletableFuture<StreamRequest.ReadChanges>()
                         .completeOnTimeout(request, RETRY_MILLIS, TimeUnit.MILLISECONDS)
                         .thenCompose(this::readFromAny));
     }

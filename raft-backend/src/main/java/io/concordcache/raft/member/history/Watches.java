@@ -2,6 +2,7 @@ package io.concordcache.raft.member.history;
 
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,12 +67,12 @@ public final class Watches {
 
     /** Responds to another member; returns null for a request of another kind. */
     public @Nullable Response handle(Request request) {
-        if (request instanceof Request.Watch watch) {
+        if (request instanceof StreamRequest.Watch watch) {
             record(watch.cacheIds());
             file.save(history::watched);
             return new Response.Watched(history.watched());
         }
-        if (request instanceof Request.ReadChanges read) {
+        if (request instanceof StreamRequest.ReadChanges read) {
             history.awaitStable(); // the caller takes a page without changes for a gap
             Response.ChangePage page =
                     history.isInLog(read.after()) ? history.read(read.cacheId(), read.after(), read.until()) : null;

@@ -6,7 +6,9 @@ import io.concordcache.raft.ratis.transport.ClusterGuard;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -64,7 +66,7 @@ public final class ClusterIdGuard implements ClusterGuard {
     }
 
     /** Records a probe from a caller that may be a member. */
-    public void recordProbe(Request.PeerIdentity caller, Envelope envelope) {
+    public void recordProbe(PeerRequest.PeerIdentity caller, Envelope envelope) {
         peerSeeds.recordProbe(caller, envelope.clusterId(), clusterId(), System.nanoTime());
     }
 
@@ -80,10 +82,10 @@ public final class ClusterIdGuard implements ClusterGuard {
 
     /** Returns why a request is not addressed to this member, or null if it is. Probes and status requests always pass. */
     public @Nullable String refusal(Request request, Envelope envelope) {
-        if (request instanceof Request.Starting) { // its sender cannot know the incarnations yet
+        if (request instanceof PeerRequest.Starting) { // its sender cannot know the incarnations yet
             return PeerMessagePolicy.refusal(envelope.addressee(), clusterId(), envelope);
         }
-        return request instanceof Request.Probe || request instanceof Request.Status
+        return request instanceof PeerRequest.Probe || request instanceof StatusRequest.Status
                 ? null
                 : PeerMessagePolicy.refusal(self.id(), clusterId(), envelope);
     }

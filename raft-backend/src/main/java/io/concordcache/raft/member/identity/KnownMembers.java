@@ -4,7 +4,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.Collection;
@@ -62,7 +62,7 @@ public final class KnownMembers implements MemberAuthenticator.MemberDirectory {
         }
         for (Member other : locallyKnown()) {
             if (!other.equals(cluster.self())) {
-                var unused = channels.call(other, new Request.Probe(null), PROBE_TIMEOUT)
+                var unused = channels.call(other, new PeerRequest.Probe(null), PROBE_TIMEOUT)
                         .thenAccept(answer -> {
                             if (answer instanceof Response.ProbeResult here) {
                                 reported.put(other.id(), here.all());

@@ -4,7 +4,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,8 +51,8 @@ public final class PeerProber {
 
     private Result probe(List<Member> contacts, int rounds) {
         Response.ProbeResult before = own.get();
-        Request.Probe probe = new Request.Probe(
-                new Request.PeerIdentity(before.member(), before.incarnation(), before.configuredMembers()), true);
+        PeerRequest.Probe probe = new PeerRequest.Probe(
+                new PeerRequest.PeerIdentity(before.member(), before.incarnation(), before.configuredMembers()), true);
         Set<String> asked = new HashSet<>(Set.of(before.member().address()));
         Map<String, Response.ProbeResult> answers = new LinkedHashMap<>();
         Map<String, String> refusals = new HashMap<>();

@@ -2,8 +2,8 @@ package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class PeerReleaseGuard {
     }
 
     private void ask(Member peer) {
-        var unused = channels.call(peer, new Request.Releases(List.of()), TIMEOUT)
+        var unused = channels.call(peer, new StatusRequest.Releases(List.of()), TIMEOUT)
                 .whenComplete((response, failure) -> {
                     String release = response instanceof Response.Releases known
                             ? known.versions().get(peer.id())

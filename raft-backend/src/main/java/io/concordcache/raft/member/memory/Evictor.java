@@ -7,6 +7,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.evict.EvictionPlanner;
@@ -285,7 +286,7 @@ public final class Evictor {
                     .filter(cacheId -> now.guardBytes(cacheId) > 0)
                     .max(Comparator.comparingLong(now::guardBytes))
                     .filter(cacheId -> mayFence())
-                    .ifPresent(cacheId -> round.add(new Command.FenceLoads(cacheId)));
+                    .ifPresent(cacheId -> round.add(new LoadCommand.FenceLoads(cacheId)));
         }
         for (Map<Bytes, Command.Write> ofCache : due.values()) {
             excess -= EvictionPlanner.heapBytes(ofCache.values(), now);

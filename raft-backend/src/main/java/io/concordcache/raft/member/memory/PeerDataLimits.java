@@ -5,8 +5,8 @@ import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryUse;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,7 +73,7 @@ public final class PeerDataLimits {
 
     /** Requests another member's memory use; empty if it does not respond. */
     public CompletableFuture<Optional<MemoryUse>> useOf(Member member) {
-        return channels.call(member, new Request.Memory(), TIMEOUT)
+        return channels.call(member, new StatusRequest.Memory(), TIMEOUT)
                 .handle((response, failure) ->
                         response instanceof Response.Memory memory ? Optional.of(memory.use()) : Optional.empty());
     }
@@ -106,7 +106,7 @@ public final class PeerDataLimits {
     }
 
     private void poll(Member member) {
-        var unused = channels.call(member, new Request.Memory(), TIMEOUT)
+        var unused = channels.call(member, new StatusRequest.Memory(), TIMEOUT)
                 .whenComplete((response, failure) -> onResponse(member, response));
     }
 

@@ -6,6 +6,7 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -126,8 +127,8 @@ public final class WriteAdmission implements LogWriter.Admission {
      */
     private static LogEntry withoutFills(LogEntry entry) {
         List<Command> commands = entry.commands().stream()
-                .map(command -> command instanceof Command.SoftUnlock unlock
-                        ? new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks(), unlock.floors())
+                .map(command -> command instanceof SoftLockCommand.SoftUnlock unlock
+                        ? new SoftLockCommand.SoftUnlock(unlock.id(), List.of(), unlock.marks(), unlock.floors())
                         : command)
                 .toList();
         return new LogEntry(entry.leaderMillis(), entry.client(), entry.sequence(), entry.acknowledged(), commands);

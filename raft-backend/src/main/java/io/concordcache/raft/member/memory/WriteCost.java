@@ -6,12 +6,15 @@ import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.List;
 
@@ -77,15 +80,15 @@ final class WriteCost {
             add(write);
         } else if (command instanceof Command.Batch batch) {
             batch.writes().forEach(this::add);
-        } else if (command instanceof Command.EndUpdate end) {
+        } else if (command instanceof SoftLockCommand.EndUpdate end) {
             end.writes().forEach(this::add);
-        } else if (command instanceof Command.PutFromLoad put) {
+        } else if (command instanceof LoadCommand.PutFromLoad put) {
             store(put.slot().cacheId(), put.slot().key(), put.value(), Condition.ANY);
-        } else if (command instanceof Command.SoftUnlock unlock) {
+        } else if (command instanceof SoftLockCommand.SoftUnlock unlock) {
             unlock.fills()
                     .forEach(fill -> fills += state.footprint()
                             .entryBytes(fill.slot().key(), fill.value().length(), true, true));
-        } else if (command instanceof Command.CreateCache create) {
+        } else if (command instanceof ControlCommand.CreateCache create) {
             // A definition update may be the remedy, since it can bound a cache.
             boolean isNew = Amendment.of(create.definition()) == null
                     && state.cache(create.definition().name()) == null;

@@ -7,7 +7,7 @@ import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.lease.ReadLeases;
@@ -308,7 +308,7 @@ public final class ReadConsistency {
 
     /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */
     public void advanceTime() {
-        var unused = writes.executeForRead(new Command.Tick());
+        var unused = writes.executeForRead(new ControlCommand.Tick());
         clock.forgetPreviousLeader();
     }
 }

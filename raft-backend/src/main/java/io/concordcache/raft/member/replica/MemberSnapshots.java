@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.ratis.SnapshotChunkReader;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import java.nio.file.Path;
 
@@ -34,7 +34,7 @@ public final class MemberSnapshots {
     }
 
     private void tick() {
-        var unused = commit.submit(new Command.Tick(), 1);
+        var unused = commit.submit(new ControlCommand.Tick(), 1);
     }
 
     /**
@@ -42,7 +42,7 @@ public final class MemberSnapshots {
      *
      * @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken
      */
-    public Response readChunk(Request.Fetch fetch) {
+    public Response readChunk(PeerRequest.Fetch fetch) {
         return SnapshotChunkReader.read(
                 replica.member(), replica.stateMachine(), this::requestSnapshot, membersFile, fetch);
     }

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.replica;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
@@ -63,11 +63,11 @@ public final class StateExport {
         FileChannel file = null;
         try {
             file = directory.openScratchFile();
-            var unused = writes.execute(new Command.Tick()); // catches up with all acknowledged writes
+            var unused = writes.execute(new ControlCommand.Tick()); // catches up with all acknowledged writes
             CompletableFuture<Void> written = replica.stateMachine().writeBackup(Channels.newOutputStream(file));
             long begun = System.nanoTime();
             do {
-                unused = writes.execute(new Command.Tick()); // the next entry triggers the copy
+                unused = writes.execute(new ControlCommand.Tick()); // the next entry triggers the copy
             } while (!isDone(written, begun));
             return Channels.newInputStream(file.position(0));
         } catch (IOException | StoreException e) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.member.admin.AuditFormatter;
@@ -149,7 +150,7 @@ public final class AppendHandler {
     /** Every write would wait for a slow lease holder. The member backs off, and uses quorum reads meanwhile. */
     private void checkLeaseHolders(List<Command> commands) {
         for (Command command : commands) {
-            if (command instanceof Command.RenewLease lease
+            if (command instanceof ControlCommand.RenewLease lease
                     && lease.millis() > 0
                     && replica.stateMachine().followers().slowFollowers().containsKey(lease.holder())) {
                 throw new RequestRejectedException(
@@ -160,7 +161,7 @@ public final class AppendHandler {
 
     private void checkCacheLimit(List<Command> commands) {
         for (Command command : commands) {
-            if (command instanceof Command.CreateCache create) {
+            if (command instanceof ControlCommand.CreateCache create) {
                 LogEntryValidator.checkCacheLimit(create, replica.state(), settings);
             }
         }

@@ -3,13 +3,14 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a {@link Request.CachesProbe} or a {@link Request.SomeCachesProbe} from this member's replica, without a quorum. */
+/** Answers a {@link CatalogRequest.CachesProbe} or a {@link CatalogRequest.SomeCachesProbe} from this member's replica, without a quorum. */
 public final class CachesProbeHandler implements MemberService.RequestHandler {
     private final Replica replica;
     private final BooleanSupplier knowsLeader;
@@ -26,7 +27,7 @@ public final class CachesProbeHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response tryHandleInline(Request request) {
-        if (!(request instanceof Request.CachesProbe || request instanceof Request.SomeCachesProbe)) {
+        if (!(request instanceof CatalogRequest.CachesProbe || request instanceof CatalogRequest.SomeCachesProbe)) {
             return null;
         }
         replica.checkReadable();
@@ -38,11 +39,11 @@ public final class CachesProbeHandler implements MemberService.RequestHandler {
     /** Returns the probe that a client with current knowledge would send. */
     private Request expected(Request probe) {
         CacheState state = replica.state();
-        return probe instanceof Request.SomeCachesProbe some
-                ? Request.SomeCachesProbe.of(some.ids().stream()
+        return probe instanceof CatalogRequest.SomeCachesProbe some
+                ? CatalogRequest.SomeCachesProbe.of(some.ids().stream()
                         .map(state::cache)
                         .filter(Objects::nonNull)
                         .toList())
-                : Request.CachesProbe.of(state.caches());
+                : CatalogRequest.CachesProbe.of(state.caches());
     }
 }

@@ -7,9 +7,9 @@ import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -179,7 +179,7 @@ final class ChangeStream implements ChangeListener {
     }
 
     /** @param published the index of the last log entry whose changes all streams have received */
-    synchronized void reportProgress(Request.Progress request, LongSupplier published) {
+    synchronized void reportProgress(StreamRequest.Progress request, LongSupplier published) {
         long now = System.nanoTime();
         reportUpTo = Math.max(reportUpTo, request.index());
         reportUntilNanos = now + Math.max(reportUntilNanos - now, TimeUnit.MILLISECONDS.toNanos(request.millis()));

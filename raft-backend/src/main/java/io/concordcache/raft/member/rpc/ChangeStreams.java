@@ -11,8 +11,8 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Subscriptions;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,7 +110,7 @@ public final class ChangeStreams {
     }
 
     /** Ignores an unknown stream; its client reconnects when it sees no progress. */
-    void reportProgress(Request.Progress request) {
+    void reportProgress(StreamRequest.Progress request) {
         ChangeStream stream = byId.get(request.streamId());
         if (stream != null) {
             stream.reportProgress(request, () -> publishedIndex);

@@ -3,6 +3,7 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.MemberSettings;
@@ -62,7 +63,7 @@ public final class LogEntryValidator {
      * @throws RequestRejectedException if some member may be unable to read the command
      */
     public static void requireLevel(Command command, int level) {
-        if (command instanceof Command.SetLevel) {
+        if (command instanceof ControlCommand.SetLevel) {
             throw new RequestRejectedException(
                     Reason.NOT_UNDERSTOOD, "only the leader raises the feature level; run: concord upgrade finalize");
         }
@@ -79,7 +80,7 @@ public final class LogEntryValidator {
      *
      * @throws RequestRejectedException if creating this cache would exceed the limit on the number of caches
      */
-    public static void checkCacheLimit(Command.CreateCache create, CacheState state, MemberSettings settings) {
+    public static void checkCacheLimit(ControlCommand.CreateCache create, CacheState state, MemberSettings settings) {
         int limit = settings.security().limits().caches();
         String amended = Amendment.of(create.definition());
         String name = amended == null ? create.definition().name() : amended;
@@ -120,7 +121,9 @@ public final class LogEntryValidator {
         } catch (IllegalStateException e) {
             throw new StoreUnavailableException("not applied: " + e.getMessage(), e);
         }
-        if (whole instanceof Command.Part || whole instanceof Command.Register || whole instanceof Command.RenewLease) {
+        if (whole instanceof Command.Part
+                || whole instanceof ControlCommand.Register
+                || whole instanceof ControlCommand.RenewLease) {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "this command cannot be sent in chunks");
         }
         return whole;

@@ -14,9 +14,13 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +80,7 @@ public final class MemberService implements RpcService.Handler {
 
     @Override
     public @Nullable String refusal(Request request, Envelope envelope, Caller caller) {
-        Request.PeerIdentity from = request instanceof Request.Probe probe ? probe.from() : null;
+        PeerRequest.PeerIdentity from = request instanceof PeerRequest.Probe probe ? probe.from() : null;
         if (from != null && authorizer.mayJoin(caller, from.self())) { // its responses will be trusted
             guard.recordProbe(from, envelope);
         }
@@ -112,7 +116,7 @@ public final class MemberService implements RpcService.Handler {
         if (request instanceof Request.Forward forward) {
             return appends.forward(forward, caller);
         }
-        if (request instanceof Request.WatchHistory) {
+        if (request instanceof StreamRequest.WatchHistory) {
             return CompletableFuture.completedFuture(new Response.Done());
         }
         Response response;
@@ -124,7 +128,7 @@ public final class MemberService implements RpcService.Handler {
             }
             response = dispatch(request, caller);
         } catch (StoreException e) {
-            response = request instanceof Request.AddMember
+            response = request instanceof AdminRequest.AddMember
                     ? AdmissionFailure.toResponse(e)
                     : ResponseMapper.toResponse(e);
         }
@@ -166,20 +170,20 @@ public final class MemberService implements RpcService.Handler {
                 return response;
             }
         }
-        if (request instanceof Request.Progress progress) {
+        if (request instanceof StreamRequest.Progress progress) {
             streams.reportProgress(progress);
             return new Response.Done();
         }
-        if (request instanceof Request.PreviewRecovery) {
+        if (request instanceof AdminRequest.PreviewRecovery) {
             return admin.previewRecovery();
         }
-        if (request instanceof Request.PreviewRemoval removal) {
+        if (request instanceof AdminRequest.PreviewRemoval removal) {
             return admin.previewRemoval(removal.id());
         }
-        if (request instanceof Request.Releases asked) {
+        if (request instanceof StatusRequest.Releases asked) {
             return new Response.Releases(admin.releases(asked.ids()));
         }
-        if (request instanceof Request.Status) {
+        if (request instanceof StatusRequest.Status) {
             return new Response.Status(admin.status());
         }
         String what = AuditFormatter.describe(request);

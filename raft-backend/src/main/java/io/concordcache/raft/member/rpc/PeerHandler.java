@@ -10,6 +10,7 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.replication.CommitNotifier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.List;
@@ -43,13 +44,13 @@ public final class PeerHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
-        if (request instanceof Request.Position position) {
+        if (request instanceof PeerRequest.Position position) {
             return position(position.from());
-        } else if (request instanceof Request.Fetch fetch) {
+        } else if (request instanceof PeerRequest.Fetch fetch) {
             return snapshots.readChunk(fetch);
-        } else if (request instanceof Request.Probe probe) {
+        } else if (request instanceof PeerRequest.Probe probe) {
             return probeResponse(probe);
-        } else if (request instanceof Request.Starting starting) {
+        } else if (request instanceof PeerRequest.Starting starting) {
             monitor.guard().recordStart(starting.self());
             return new Response.Done();
         }
@@ -66,8 +67,8 @@ public final class PeerHandler implements MemberService.RequestHandler {
         return new Response.Position(own.lastIndex(), own.configurationIndex());
     }
 
-    private Response.ProbeResult probeResponse(Request.Probe probe) {
-        Request.PeerIdentity from = probe.from();
+    private Response.ProbeResult probeResponse(PeerRequest.Probe probe) {
+        PeerRequest.PeerIdentity from = probe.from();
         RatisMember server = replica.memberOrNull();
         Response.ProbeResult here = monitor.probeResponse(from == null ? null : from.self());
         if (from != null && (server == null || server != replica.memberOrNull()) && hasData.getAsBoolean()) {

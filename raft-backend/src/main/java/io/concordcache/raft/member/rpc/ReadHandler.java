@@ -15,6 +15,8 @@ import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.lease.ReadLeaseManager;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
@@ -69,13 +71,13 @@ public final class ReadHandler implements MemberService.RequestHandler {
         } else if (request instanceof Request.Fence) {
             long acknowledged = reads.acknowledgedIndex();
             return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
-        } else if (request instanceof Request.Caches) {
+        } else if (request instanceof CatalogRequest.Caches) {
             return sized(CacheState::definitions); // clients resolve the amendments themselves
-        } else if (request instanceof Request.SomeCaches some) {
+        } else if (request instanceof CatalogRequest.SomeCaches some) {
             return sized(state -> select(state, some));
-        } else if (request instanceof Request.Shard) {
+        } else if (request instanceof CatalogRequest.Shard) {
             return new Response.Shard(reads.shardState(), replica.newestIndex());
-        } else if (request instanceof Request.Export export) {
+        } else if (request instanceof AdminRequest.Export export) {
             return new Response.Exported(reads.exportSlots(export.partitionId(), export.move(), export.after()));
         } else if (request instanceof Request.AccessSample sample) {
             evictor.recordRemoteReads(sample);
@@ -163,7 +165,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
         return one;
     }
 
-    private static List<CacheInfo> select(CacheState state, Request.SomeCaches some) {
+    private static List<CacheInfo> select(CacheState state, CatalogRequest.SomeCaches some) {
         return Stream.concat(
                         some.names().stream().distinct().map(state::cache),
                         some.ids().stream()

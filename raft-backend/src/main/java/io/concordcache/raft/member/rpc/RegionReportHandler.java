@@ -4,11 +4,13 @@ import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Counts clients' reports, explains their misses, and answers the probe in a {@link Request.ReportingProbe}. */
+/** Counts clients' reports, explains their misses, and answers the probe in a {@link StatusRequest.ReportingProbe}. */
 public final class RegionReportHandler implements MemberService.RequestHandler {
     private final Replica replica;
     private final MemberMeters meters;
@@ -22,21 +24,21 @@ public final class RegionReportHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
-        if (request instanceof Request.UsageReport report) {
+        if (request instanceof StatusRequest.UsageReport report) {
             meters.reported(report.nearReads(), report.roles(), replica.state());
             return new Response.Done();
         }
-        if (!(request instanceof Request.ReportingProbe probe)) {
+        if (!(request instanceof StatusRequest.ReportingProbe probe)) {
             return tryHandleInline(request);
         }
         meters.reported(probe.regions(), replica.state());
-        return probes.handle(new Request.Probe(null), caller);
+        return probes.handle(new PeerRequest.Probe(null), caller);
     }
 
     /** The answer must precede the load that follows the client's miss. */
     @Override
     public @Nullable Response tryHandleInline(Request request) {
-        if (!(request instanceof Request.AbsenceCause absence)) {
+        if (!(request instanceof StatusRequest.AbsenceCause absence)) {
             return null;
         }
         CacheReader cache = replica.state().reader(absence.cacheId());

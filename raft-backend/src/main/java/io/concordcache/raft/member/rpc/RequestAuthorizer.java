@@ -17,6 +17,8 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.AdminRequest;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,7 @@ public final class RequestAuthorizer {
             return;
         }
         try {
-            if (request instanceof Request.Position) {
+            if (request instanceof PeerRequest.Position) {
                 require(caller, request);
             } else if (!caller.isMember(members)) {
                 require(access, caller, request, new BlockingCacheLookup(replica.stateMachine()));
@@ -92,7 +94,7 @@ public final class RequestAuthorizer {
     /** Returns whether the caller is a member, or has the role to become one. */
     boolean mayJoin(Caller caller, Member as) {
         try {
-            require(caller, new Request.AddMember(as));
+            require(caller, new AdminRequest.AddMember(as));
             return true;
         } catch (StoreException e) {
             return false;

@@ -8,8 +8,8 @@ import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.ChangeCursor;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +34,7 @@ final class ResumableStream implements ChangeHistory.Reader {
      */
     record Context(
             ChangeHistory history,
-            Function<Request.ReadChanges, CompletableFuture<Response>> peers,
+            Function<StreamRequest.ReadChanges, CompletableFuture<Response>> peers,
             Executor executor,
             LongSupplier nowMillis,
             Set<ResumableStream> due) {}
@@ -57,7 +57,7 @@ final class ResumableStream implements ChangeHistory.Reader {
     private long reportUntilNanos = System.nanoTime();
 
     /** Begins at the end of the log if the request has no cursor, or one of another log. */
-    ResumableStream(Request.Resume request, StreamSink sink, Set<Change.Kind> kinds, Context context) {
+    ResumableStream(StreamRequest.Resume request, StreamSink sink, Set<Change.Kind> kinds, Context context) {
         this.cacheId = request.cacheId();
         this.sink = sink;
         this.kinds = kinds;
@@ -125,7 +125,7 @@ final class ResumableStream implements ChangeHistory.Reader {
         Response.ChangePage page = context.history.read(cacheId, from, null);
         if (page == null) {
             isFetching = true;
-            var unused = CompletableFuture.completedFuture(new Request.ReadChanges(cacheId, from, null))
+            var unused = CompletableFuture.completedFuture(new StreamRequest.ReadChanges(cacheId, from, null))
                     .thenComposeAsync(context.peers, context.executor)
                     .thenAcceptAsync(this::fetched, context.executor);
             return false;

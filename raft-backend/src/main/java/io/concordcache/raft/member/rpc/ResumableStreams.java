@@ -9,8 +9,8 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.ChangeCursor;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,7 +82,7 @@ public final class ResumableStreams {
     }
 
     /** Opens a stream; may block. The check throws once the client is no longer authorized. */
-    void open(Request.Resume request, StreamSink sink, Runnable check) {
+    void open(StreamRequest.Resume request, StreamSink sink, Runnable check) {
         StreamFilter filter = sink.filter();
         consistency.awaitReady(ReadLevel.EVENTUAL);
         consistency.checkNotPartitioned(request.cacheId());
@@ -111,7 +111,7 @@ public final class ResumableStreams {
     }
 
     /** Ignores an unknown stream. */
-    void reportProgress(Request.Progress request) {
+    void reportProgress(StreamRequest.Progress request) {
         ResumableStream stream = byId.get(request.streamId());
         if (stream != null) {
             stream.reportProgress(Math.max(request.index(), history.end().index()), request.millis());

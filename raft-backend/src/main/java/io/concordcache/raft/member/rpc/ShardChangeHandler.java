@@ -4,6 +4,7 @@ import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes a {@link Request.ChangeShards} to the server's shard administration, and audits it. */
+/** Passes a {@link AdminRequest.ChangeShards} to the server's shard administration, and audits it. */
 public final class ShardChangeHandler implements MemberService.RequestHandler {
     private final Supplier<ShardChange.@Nullable Handler> admin;
     private final RequestAuthorizer authorizer;
@@ -25,7 +26,7 @@ public final class ShardChangeHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
-        if (!(request instanceof Request.ChangeShards asked)) {
+        if (!(request instanceof AdminRequest.ChangeShards asked)) {
             return null;
         }
         ShardChange.Handler handler = admin.get();

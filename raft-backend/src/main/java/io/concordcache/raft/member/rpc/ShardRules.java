@@ -6,7 +6,10 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 
@@ -16,9 +19,9 @@ final class ShardRules {
 
     /** @throws RequestRejectedException if the command must not be appended */
     static void check(Command command, CacheState state) {
-        if (command instanceof Command.CreateCache create) {
+        if (command instanceof ControlCommand.CreateCache create) {
             checkCreation(create.definition(), state);
-        } else if (command instanceof Command.DestroyCache destroy) {
+        } else if (command instanceof ControlCommand.DestroyCache destroy) {
             if (Partition.isPartitionId(destroy.cacheId()) && state.exists(Partition.idOf(destroy.cacheId()))) {
                 throw new RequestRejectedException(
                         Reason.PARTITIONED, "the home partition is destroyed only with its cache");
@@ -49,9 +52,9 @@ final class ShardRules {
     private static void checkAccess(Command command, CacheState state) {
         boolean checksOwnership = command instanceof Command.Write
                 || command instanceof Command.Batch
-                || command instanceof Command.FenceLoads
-                || command instanceof Command.BeginUpdate
-                || command instanceof Command.EndUpdate
+                || command instanceof LoadCommand.FenceLoads
+                || command instanceof SoftLockCommand.BeginUpdate
+                || command instanceof SoftLockCommand.EndUpdate
                 || command instanceof Command.LockKey;
         Command.Touched check = new Command.Touched() {
             @Override
@@ -75,7 +78,7 @@ final class ShardRules {
         command.touches(check);
         if (command instanceof Command.LockKey lock) {
             check.cache(lock.cacheId());
-        } else if (command instanceof Command.SoftLock lock) {
+        } else if (command instanceof SoftLockCommand.SoftLock lock) {
             lock.checks().forEach(each -> check.cache(each.slot().cacheId()));
         }
     }

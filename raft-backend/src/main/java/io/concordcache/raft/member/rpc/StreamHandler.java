@@ -12,6 +12,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,23 +44,23 @@ public final class StreamHandler {
         this.copy = copy;
     }
 
-    void reportProgress(Request.Progress request) {
+    void reportProgress(StreamRequest.Progress request) {
         changeStreams.reportProgress(request);
         resumableStreams.reportProgress(request);
     }
 
     /** Starts the stream, and returns without waiting for its end. */
     void handle(Request request, Caller caller, StreamSink sink) {
-        if (request instanceof Request.Subscribe subscribe) {
+        if (request instanceof StreamRequest.Subscribe subscribe) {
             changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
-        } else if (request instanceof Request.Resume resume) {
+        } else if (request instanceof StreamRequest.Resume resume) {
             resumableStreams.open(resume, sink, () -> authorizer.require(caller, resume));
-        } else if (request instanceof Request.Keys keys) {
+        } else if (request instanceof StreamRequest.Keys keys) {
             if (keys.minIndex() > 0) {
                 consistency.awaitApplied(keys.minIndex());
             }
             new KeyStream(reads.keys(keys.cacheId(), keys.level()), sink).start();
-        } else if (request instanceof Request.Backup) {
+        } else if (request instanceof StreamRequest.Backup) {
             authorizer.audit(caller, "backup", "begun");
             copy.stream(sink);
         } else {

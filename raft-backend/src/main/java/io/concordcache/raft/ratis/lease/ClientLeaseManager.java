@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.lease;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
@@ -301,7 +302,7 @@ public final class ClientLeaseManager implements LogObserver {
             Long cacheId = first == null ? null : CommandCodec.soleCache(first);
             if (cacheId != null || (first != null && CommandCodec.importTarget(first) != null)) {
                 resolved = new ArrayList<>(resolved);
-                resolved.set(i, cacheId == null ? new Command.Tick() : new Command.Clear(cacheId));
+                resolved.set(i, cacheId == null ? new ControlCommand.Tick() : new Command.Clear(cacheId));
             }
         }
         return resolved;

@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis.lease;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.lease.LeaseRenewalPolicy;
 import io.concordcache.raft.lease.ReadLeases;
 import java.time.Duration;
@@ -192,7 +193,7 @@ public final class ReadLeaseManager {
             return;
         }
         ended = true;
-        Command.RenewLease release = holder.leases().release(holder.nanos());
+        ControlCommand.RenewLease release = holder.leases().release(holder.nanos());
         // While clients rely on the lease, it must run until it expires.
         if (!clients.shutDown(Duration.ofMillis(RELEASE_MILLIS)) || release == null) {
             return;

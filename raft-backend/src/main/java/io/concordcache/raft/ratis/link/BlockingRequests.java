@@ -5,6 +5,7 @@ import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.LimitedExecutor;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +66,8 @@ public final class BlockingRequests {
 
     /** Weaker read levels stay available without a quorum. */
     private static Object kindOf(Request request) {
-        if (request instanceof Request.Keys keys) {
-            return List.of(Request.Keys.class, keys.level());
+        if (request instanceof StreamRequest.Keys keys) {
+            return List.of(StreamRequest.Keys.class, keys.level());
         }
         return request instanceof Request.Read read ? read.level() : request.getClass();
     }

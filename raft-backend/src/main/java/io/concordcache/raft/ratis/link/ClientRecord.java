@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.store.MemberDiagnostics;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class ClientRecord {
     private static final int MAX_TEXT = 40;
     private static final int MAX_CERTIFICATES = 2;
 
-    private Request.@Nullable Introduction introduction;
+    private StatusRequest.@Nullable Introduction introduction;
 
     /** When each unacknowledged invalidation was sent, by its number, oldest first. */
     private final Map<Long, Long> awaited = new LinkedHashMap<>();
@@ -27,8 +27,8 @@ public final class ClientRecord {
     private long longestDelayAt;
 
     /** Keeps a bounded and printable form, because the client chooses the content. */
-    public synchronized void introduce(Request.Introduction given) {
-        introduction = new Request.Introduction(
+    public synchronized void introduce(StatusRequest.Introduction given) {
+        introduction = new StatusRequest.Introduction(
                 printable(given.client()),
                 printable(given.release()),
                 given.certificates().stream().limit(MAX_CERTIFICATES).toList());
@@ -84,7 +84,7 @@ public final class ClientRecord {
         settleExpired(now);
         long pending = awaited.isEmpty() ? 0 : now - awaited.values().iterator().next();
         long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(recentDelay(now), pending));
-        Request.Introduction known = introduction;
+        StatusRequest.Introduction known = introduction;
         return known == null
                 ? new MemberDiagnostics.Connection(null, address, null, millis, List.of())
                 : new MemberDiagnostics.Connection(

@@ -1,7 +1,10 @@
 package io.concordcache.raft.ratis.link;
 
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +19,7 @@ final class HistoryPusher {
     /** Call it after the response has been computed, and before it is sent. */
     void beforeResponse(@Nullable Request request, Supplier<Response.History> history, Consumer<Response> channel) {
         Response.History last = pushed;
-        if (last == null && !(request instanceof Request.WatchHistory)) {
+        if (last == null && !(request instanceof StreamRequest.WatchHistory)) {
             return;
         }
         Response.History now = history.get();
@@ -34,7 +37,7 @@ final class HistoryPusher {
     /** Whether the client cannot tell from the response how far this member has applied the log. */
     private static boolean lacksOwnIndex(@Nullable Request request) {
         return request instanceof Request.Forward
-                || request instanceof Request.Probe
-                || request instanceof Request.ReportingProbe;
+                || request instanceof PeerRequest.Probe
+                || request instanceof StatusRequest.ReportingProbe;
     }
 }

@@ -7,12 +7,16 @@ import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
+import io.concordcache.raft.wire.CatalogRequest;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StatusRequest;
+import io.concordcache.raft.wire.StreamRequest;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -83,10 +87,11 @@ public final class RpcService {
                     caller.setToken(Token.of(token.text()));
                     read = null;
                     refused = new Response.Done();
-                } else if (!(read instanceof Request.StreamCredit || read instanceof Request.CancelStream)) {
+                } else if (!(read instanceof StreamRequest.StreamCredit
+                        || read instanceof StreamRequest.CancelStream)) {
                     caller.record(read);
                     String why = handler.refusal(
-                            read instanceof Request.OpenStream open ? open.request() : read, envelope, caller);
+                            read instanceof StreamRequest.OpenStream open ? open.request() : read, envelope, caller);
                     if (why != null) { // another member may be the right one
                         read = null;
                         refused = new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why);
@@ -101,8 +106,8 @@ public final class RpcService {
         }
 
         /** Returns the request if it is for a {@link StreamSender} instead of {@link #answer}; otherwise null. */
-        public Request.@Nullable StreamControl streamControl() {
-            return request instanceof Request.StreamControl control ? control : null;
+        public StreamRequest.@Nullable StreamControl streamControl() {
+            return request instanceof StreamRequest.StreamControl control ? control : null;
         }
 
         /** Returns the request of a call that is not {@linkplain #isQuick quick}. */
@@ -112,7 +117,7 @@ public final class RpcService {
 
         /** Whether clients also make this call on their link for streams. */
         public boolean accompaniesStreams() {
-            return request == null || request instanceof Request.Probe || request instanceof Request.Progress;
+            return request == null || request instanceof PeerRequest.Probe || request instanceof StreamRequest.Progress;
         }
 
         /** Whether {@link #answer} does not block. */
@@ -120,10 +125,10 @@ public final class RpcService {
             return request == null
                     || request instanceof Request.Append
                     || request instanceof Request.AppendAndRead
-                    || request instanceof Request.Position
-                    || request instanceof Request.WatchHistory
-                    || request instanceof Request.Progress
-                    || request instanceof Request.Introduction
+                    || request instanceof PeerRequest.Position
+                    || request instanceof StreamRequest.WatchHistory
+                    || request instanceof StreamRequest.Progress
+                    || request instanceof StatusRequest.Introduction
                     || request instanceof Request.InvalidationAck;
         }
 
@@ -134,9 +139,9 @@ public final class RpcService {
         public @Nullable ByteBuffer answerAtOnce() {
             boolean isRead = request instanceof Request.Read
                     || request instanceof Request.ConditionalRead
-                    || request instanceof Request.AbsenceCause
-                    || request instanceof Request.CachesProbe
-                    || request instanceof Request.SomeCachesProbe;
+                    || request instanceof StatusRequest.AbsenceCause
+                    || request instanceof CatalogRequest.CachesProbe
+                    || request instanceof CatalogRequest.SomeCachesProbe;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {
@@ -235,10 +240,10 @@ public final class RpcService {
         }
         Request request = decoded.request();
         if (request instanceof Request.Token
-                || request instanceof Request.WatchHistory
-                || request instanceof Request.Introduction
+                || request instanceof StreamRequest.WatchHistory
+                || request instanceof StatusRequest.Introduction
                 || request instanceof Request.Relay
-                || request.equals(new Request.Probe(null))) {
+                || request.equals(new PeerRequest.Probe(null))) {
             return Envelope.ANY;
         }
         throw new RefusedException(Reason.NOT_UNDERSTOOD, "not understood: " + RequestCodec.RETIRED);

@@ -8,6 +8,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -78,21 +79,21 @@ public final class StreamSender {
     }
 
     /** Called on the link's reader thread. Ignores requests for streams that have ended. */
-    public void received(long id, Request.StreamControl request) throws IOException {
+    public void received(long id, StreamRequest.StreamControl request) throws IOException {
         LinkSink sink = streams.get(id);
-        if (request instanceof Request.OpenStream open) {
+        if (request instanceof StreamRequest.OpenStream open) {
             if (sink != null) {
                 throw new IOException("stream " + id + " is open already");
             }
             open(id, open);
-        } else if (sink != null && request instanceof Request.StreamCredit credit) {
+        } else if (sink != null && request instanceof StreamRequest.StreamCredit credit) {
             sink.update(credit.bytes(), 0);
         } else if (sink != null) {
             sink.cancel();
         }
     }
 
-    private void open(long id, Request.OpenStream open) throws IOException {
+    private void open(long id, StreamRequest.OpenStream open) throws IOException {
         if (streams.size() >= MAX_STREAMS) {
             var unused = link.send(
                     Link.Kind.ANSWER,
@@ -178,7 +179,7 @@ public final class StreamSender {
 
     private final class LinkSink implements StreamSink {
         private final long id;
-        private final Request.OpenStream opened;
+        private final StreamRequest.OpenStream opened;
         private final Queue<Message> queue = new ArrayDeque<>();
         /** The head of the queue, once it is being written. Confined to the writing thread. */
         private @Nullable Encoded encoded;
@@ -192,7 +193,7 @@ public final class StreamSender {
         private volatile Runnable onReady = () -> {};
         private Runnable onCancel = () -> {};
 
-        LinkSink(long id, Request.OpenStream opened) {
+        LinkSink(long id, StreamRequest.OpenStream opened) {
             this.id = id;
             this.opened = opened;
             this.credit = opened.window();

@@ -16,9 +16,9 @@ import io.concordcache.raft.ratis.link.StreamSender;
 import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -395,7 +395,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         private void call(long id, ByteBuffer body) throws IOException {
             int bytes = body.remaining();
             RpcService.Call call = new RpcService.Call(cluster, handler, caller, buffers, body);
-            Request.StreamControl control = call.streamControl();
+            StreamRequest.StreamControl control = call.streamControl();
             if (control != null) {
                 releasePermit();
                 streams.received(id, control);

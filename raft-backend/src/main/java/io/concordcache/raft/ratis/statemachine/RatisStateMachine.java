@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Stamp;
@@ -557,9 +558,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     private static boolean isWrite(LogEntry entry, Applied done) {
         return !done.changes().isEmpty()
                 || !entry.commands().stream()
-                        .allMatch(command -> command instanceof Command.Tick
-                                || command instanceof Command.RenewLease
-                                || command instanceof Command.Register);
+                        .allMatch(command -> command instanceof ControlCommand.Tick
+                                || command instanceof ControlCommand.RenewLease
+                                || command instanceof ControlCommand.Register);
     }
 
     private Applied apply(LogEntry entry, long index) {

@@ -7,7 +7,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
@@ -130,9 +130,9 @@ public final class SnapshotRepair {
     /** Returns the next chunk, or null if it is currently unavailable. */
     private Response.@Nullable SnapshotChunk fetchChunk(
             Member other, Response.@Nullable SnapshotChunk before, long from, long offset) {
-        Request.Fetch fetch = before == null
-                ? new Request.Fetch(from, -1, -1, 0)
-                : new Request.Fetch(from, before.term(), before.index(), offset);
+        PeerRequest.Fetch fetch = before == null
+                ? new PeerRequest.Fetch(from, -1, -1, 0)
+                : new PeerRequest.Fetch(from, before.term(), before.index(), offset);
         try {
             Response answer =
                     channels.call(other, fetch, CHUNK_TIMEOUT).get(2 * CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

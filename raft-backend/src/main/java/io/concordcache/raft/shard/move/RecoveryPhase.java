@@ -1,6 +1,7 @@
 package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
@@ -78,7 +79,7 @@ final class RecoveryPhase {
                 }
                 if (status != Outcome.Status.HELD) {
                     var unused = mover.execute(
-                            shard, new Command.DestroyCache(orphan.info().id()));
+                            shard, new ControlCommand.DestroyCache(orphan.info().id()));
                 }
                 changed = true;
             }

@@ -8,8 +8,8 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -29,7 +29,7 @@ class PeerHistoriesTest {
             List<Member> down = List.of(new Member("down", "127.0.0.1", refusing.getLocalPort()));
             PeerHistories peers = new PeerHistories(channels, () -> rounds.incrementAndGet() == 1 ? down : List.of());
 
-            assertThat(peers.read(new Request.ReadChanges(1, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null)))
+            assertThat(peers.read(new StreamRequest.ReadChanges(1, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null)))
                     .succeedsWithin(Duration.ofSeconds(10))
                     .isEqualTo(new Response.Done());
             assertThat(rounds).hasValue(2);

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LogEntry;
@@ -89,7 +90,7 @@ class EvictorTest {
         evictor.leading(machine.state());
         CacheDefinition definition =
                 new CacheDefinition("c", ExpiryRule.ETERNAL, BOUND, CacheDefinition.UNBOUNDED, new TreeMap<>());
-        cache = commit.submit(new Command.CreateCache(definition), 100)
+        cache = commit.submit(new ControlCommand.CreateCache(definition), 100)
                 .get(10, TimeUnit.SECONDS)
                 .get(0)
                 .afterVersion();
@@ -148,7 +149,7 @@ class EvictorTest {
         broken = true;
         apply(new LogEntry(0, ClientId.of(client), 1, 0, List.of(putAll(0, BOUND), putAll(1000, BOUND))));
         assertThat(machine.state().size(cache)).isGreaterThan(BOUND);
-        var failed = commit.submit(new Command.Tick(), 1).exceptionally(failure -> List.of());
+        var failed = commit.submit(new ControlCommand.Tick(), 1).exceptionally(failure -> List.of());
         assertThat(failed.get(10, TimeUnit.SECONDS)).isEmpty(); // as the evictions did, which were sent before
         broken = false;
         awaitBound();

@@ -13,10 +13,10 @@ import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.Subscriptions;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import io.concordcache.raft.wire.StreamFilter;
+import io.concordcache.raft.wire.StreamRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +145,7 @@ class ChangeStreamsTest {
             assertThat(backlog.streams().contains(stream)).isEqualTo(index == 3 || index == 7 || index == 8);
             change(1, 0, 0, index);
             if (index == 6) {
-                stream.reportProgress(new Request.Progress(7, 8, 0), () -> 6);
+                stream.reportProgress(new StreamRequest.Progress(7, 8, 0), () -> 6);
             }
         }
 
@@ -158,7 +158,7 @@ class ChangeStreamsTest {
         ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
         stream.begin(0, 0);
         stream.changed(new Change(Change.Kind.REMOVED, 2, Bytes.EMPTY, null, null, 1));
-        stream.reportProgress(new Request.Progress(7, 1, 0), () -> 1);
+        stream.reportProgress(new StreamRequest.Progress(7, 1, 0), () -> 1);
         stream.applied(1, 1, clock);
 
         assertThat(quiet.messages)

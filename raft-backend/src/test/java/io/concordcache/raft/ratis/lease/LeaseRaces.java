@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.lease;
 
 import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.forClasses;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.lease.LeaseRenewalPolicy;
 import io.concordcache.raft.ratis.lease.ModelCluster.Shape;
 import io.concordcache.raft.ratis.link.ClientRecord;
@@ -83,7 +83,7 @@ public final class LeaseRaces {
         HELD_BACK(
                 () -> {
                     ModelCluster cluster = cached(Shape.CLIENT_OF_FOLLOWER);
-                    cluster.append(new Command.Tick());
+                    cluster.append(new ControlCommand.Tick());
                     cluster.append(ModelCluster.WRITE);
                     return cluster;
                 },

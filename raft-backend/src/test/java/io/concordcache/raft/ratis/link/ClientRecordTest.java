@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StatusRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +33,7 @@ class ClientRecordTest {
 
     @Test
     void whatAClientSendsIsShortAndPrintable() {
-        record.introduce(new Request.Introduction("c", "\u001b[2J\n\u202e" + "x".repeat(1000), List.of()));
+        record.introduce(new StatusRequest.Introduction("c", "\u001b[2J\n\u202e" + "x".repeat(1000), List.of()));
         assertThat(record.describe("a:1", 0).release()).startsWith("?[2J??x").hasSize(40);
     }
 

@@ -14,10 +14,10 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -92,7 +92,7 @@ class StreamSenderTest {
         return new Link.Receiver() {
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-                if (RequestCodec.decode(body).request() instanceof Request.StreamControl control) {
+                if (RequestCodec.decode(body).request() instanceof StreamRequest.StreamControl control) {
                     sender.received(id, control);
                 } else {
                     var unused = link.send(Link.Kind.ANSWER, id, ResponseCodec.encode(new Response.Done()));
@@ -124,7 +124,7 @@ class StreamSenderTest {
         final AtomicInteger produced = new AtomicInteger();
         final ResponseStream stream = channels.stream(
                 member,
-                new Request.Backup(),
+                new StreamRequest.Backup(),
                 chunk -> received.add(
                         ByteBuffer.wrap(((Response.BackupChunk) chunk).bytes().unwrap())
                                 .getInt()),
@@ -221,7 +221,7 @@ class StreamSenderTest {
         for (int i = 0; i < 3; i++) {
             channels.stream(
                             member,
-                            new Request.Backup(),
+                            new StreamRequest.Backup(),
                             chunk -> sizes.add(
                                     ((Response.BackupChunk) chunk).bytes().length()),
                             failure -> {})

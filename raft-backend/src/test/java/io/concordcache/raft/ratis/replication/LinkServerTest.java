@@ -16,6 +16,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamRequest;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -171,7 +172,7 @@ class LinkServerTest {
                 ServerSocketChannel listener = listen();
                 Link link = connect(server, listener, client)) {
             send(link, 0, 300, read);
-            send(link, 300, 300, new Request.OpenStream(new Request.Subscribe(1), true, null, 1));
+            send(link, 300, 300, new StreamRequest.OpenStream(new StreamRequest.Subscribe(1), true, null, 1));
             await().during(Duration.ofMillis(100)).until(() -> begun.get() == 2 * 256);
 
             int accepted = 256 + 16_384;

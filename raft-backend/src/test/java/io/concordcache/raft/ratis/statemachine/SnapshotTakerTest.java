@@ -8,6 +8,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -72,12 +73,13 @@ class SnapshotTakerTest {
     }
 
     private SnapshotTaker snapshots(Runnable taken) {
-        client = ClientId.of(machine.apply(new LogEntry(1_000, ClientId.NONE, 0, 0, List.of(new Command.Register())))
-                .outcomes()
-                .get(0)
-                .get(0)
-                .afterVersion());
-        cache = apply(new Command.CreateCache(CacheDefinition.named("c")));
+        client = ClientId.of(
+                machine.apply(new LogEntry(1_000, ClientId.NONE, 0, 0, List.of(new ControlCommand.Register())))
+                        .outcomes()
+                        .get(0)
+                        .get(0)
+                        .afterVersion());
+        cache = apply(new ControlCommand.CreateCache(CacheDefinition.named("c")));
         SimpleStateMachineStorage storage = new SimpleStateMachineStorage() {
             @Override
             public File getSnapshotFile(long term, long endIndex) {
@@ -143,8 +145,8 @@ class SnapshotTakerTest {
     @Test
     void aSnapshotOmitsExpiredLeases() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
-        long unused = apply(new Command.RenewLease("m1", 1, 15_000));
-        unused = apply(new Command.RenewLease("removed", 1, 15_000));
+        long unused = apply(new ControlCommand.RenewLease("m1", 1, 15_000));
+        unused = apply(new ControlCommand.RenewLease("removed", 1, 15_000));
         snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
@@ -37,8 +38,8 @@ class SnapshotThrottleTest {
     private final long cache = createCache();
 
     private long createCache() {
-        client = ClientId.of(apply(new Command.Register()));
-        return apply(new Command.CreateCache(CacheDefinition.named("c")));
+        client = ClientId.of(apply(new ControlCommand.Register()));
+        return apply(new ControlCommand.CreateCache(CacheDefinition.named("c")));
     }
 
     private long apply(Command command) {

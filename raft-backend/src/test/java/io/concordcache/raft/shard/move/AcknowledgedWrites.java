@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
@@ -27,7 +28,8 @@ final class AcknowledgedWrites {
     /** Creates the cache. */
     AcknowledgedWrites(SimulatedCluster cluster, String name) {
         this.cluster = cluster;
-        Command create = new Command.CreateCache(CacheDefinition.named(name).withPartitioned(true));
+        Command create =
+                new ControlCommand.CreateCache(CacheDefinition.named(name).withPartitioned(true));
         partitionId = Partition.idOf(cluster.apply(cluster.home(), create).afterVersion());
     }
 

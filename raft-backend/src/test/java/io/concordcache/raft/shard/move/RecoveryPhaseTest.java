@@ -3,7 +3,7 @@ package io.concordcache.raft.shard.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
@@ -138,7 +138,7 @@ class RecoveryPhaseTest {
     @Test
     void anOldDirectoryDoesNotBringBackADestroyedCache() {
         SimulatedShard.Directories older = added.copyDirectories();
-        cluster.apply(home, new Command.DestroyCache(Partition.idOf(cache.partitionId)));
+        cluster.apply(home, new ControlCommand.DestroyCache(Partition.idOf(cache.partitionId)));
         runUntilIdle();
         restart(added, older);
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.ShardCommand;
@@ -255,7 +255,7 @@ final class ShardSimulation {
 
     private void checkThatAllExpiriesAreReported() {
         cluster.advanceClocks(60_000);
-        cluster.shards.forEach(shard -> cluster.apply(shard, new Command.Tick()));
+        cluster.shards.forEach(shard -> cluster.apply(shard, new ControlCommand.Tick()));
         for (CacheModel cache : cluster.caches) {
             for (CacheModel.KeyState state : cache.keys.values()) {
                 Violation.check(

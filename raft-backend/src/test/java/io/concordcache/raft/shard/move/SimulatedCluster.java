@@ -5,6 +5,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
@@ -163,13 +164,13 @@ final class SimulatedCluster {
     void createCache() {
         CacheDefinition definition =
                 CacheDefinition.named("cache" + random.nextLong()).withPartitioned(true);
-        long id = apply(home(), new Command.CreateCache(definition)).afterVersion();
+        long id = apply(home(), new ControlCommand.CreateCache(definition)).afterVersion();
         caches.add(new CacheModel(Partition.idOf(id), keys));
     }
 
     void destroyCache(CacheModel cache) {
         caches.remove(cache);
-        apply(home(), new Command.DestroyCache(Partition.idOf(cache.partitionId)));
+        apply(home(), new ControlCommand.DestroyCache(Partition.idOf(cache.partitionId)));
     }
 
     /** Deletes a shard's log, with its slots and those that are moving to or from it. */

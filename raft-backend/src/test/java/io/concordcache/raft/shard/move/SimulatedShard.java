@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Partition;
@@ -67,7 +68,7 @@ final class SimulatedShard {
         groupId = ++lastGroupId;
         machine = new CacheMachine(CommandCodec::decodeCommand);
         register();
-        apply(new Command.SetLevel(FeatureLevel.LATEST));
+        apply(new ControlCommand.SetLevel(FeatureLevel.LATEST));
     }
 
     /** A copy of the data directories. */

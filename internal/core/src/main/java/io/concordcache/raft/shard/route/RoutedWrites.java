@@ -3,9 +3,11 @@ package io.concordcache.raft.shard.route;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -51,14 +53,14 @@ final class RoutedWrites {
             return lock.cacheId();
         } else if (command instanceof Command.UnlockKey unlock) {
             return unlock.cacheId();
-        } else if (command instanceof Command.BeginUpdate begin) {
+        } else if (command instanceof SoftLockCommand.BeginUpdate begin) {
             return begin.cacheId();
-        } else if (command instanceof Command.EndUpdate end) {
+        } else if (command instanceof SoftLockCommand.EndUpdate end) {
             return end.cacheId();
         } else if (command instanceof Command.Clear clear) {
             return clear.cacheId();
         }
-        return command instanceof Command.FenceLoads fence ? fence.cacheId() : 0;
+        return command instanceof LoadCommand.FenceLoads fence ? fence.cacheId() : 0;
     }
 
     /** @param stamps translates the load timestamps in conditions */
@@ -73,16 +75,16 @@ final class RoutedWrites {
                     unlock.key(), shard -> new Command.UnlockKey(partitionId, unlock.key(), unlock.lock()), retry);
         } else if (command instanceof Command.Batch batch) {
             return new SplitBatch(batch.writes(), stamps, retry).send();
-        } else if (command instanceof Command.FenceLoads fence) {
+        } else if (command instanceof LoadCommand.FenceLoads fence) {
             return cover(
                     fence.keys().isEmpty() ? SlotSet.ALL : SlotSet.ofKeys(fence.keys()),
                     (shard, share) -> fence(fence, share),
                     null,
                     retry);
-        } else if (command instanceof Command.BeginUpdate begin) {
+        } else if (command instanceof SoftLockCommand.BeginUpdate begin) {
             return cover(
                     begin.wholeCache() ? SlotSet.ALL : SlotSet.ofKeys(begin.keys()),
-                    (shard, share) -> new Command.BeginUpdate(
+                    (shard, share) -> new SoftLockCommand.BeginUpdate(
                             partitionId,
                             begin.id(),
                             begin.ttlMillis(),
@@ -90,14 +92,14 @@ final class RoutedWrites {
                             begin.keys().stream().filter(share::containsKey).toList()),
                     null,
                     retry);
-        } else if (command instanceof Command.EndUpdate end) {
+        } else if (command instanceof SoftLockCommand.EndUpdate end) {
             return cover(
                     end.wholeCache()
                             ? SlotSet.ALL
                             : SlotSet.ofKeys(end.writes().stream()
                                     .map(Command.Write::key)
                                     .toList()),
-                    (shard, share) -> new Command.EndUpdate(
+                    (shard, share) -> new SoftLockCommand.EndUpdate(
                             partitionId,
                             end.id(),
                             end.wholeCache(),
@@ -119,8 +121,8 @@ final class RoutedWrites {
                 router.retry());
     }
 
-    private Command fence(Command.FenceLoads fence, SlotSet share) {
-        return new Command.FenceLoads(
+    private Command fence(LoadCommand.FenceLoads fence, SlotSet share) {
+        return new LoadCommand.FenceLoads(
                 partitionId, fence.keys().stream().filter(share::containsKey).toList());
     }
 

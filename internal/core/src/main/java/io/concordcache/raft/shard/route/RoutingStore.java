@@ -5,7 +5,9 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
@@ -165,16 +167,16 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
 
     /** Regions are not partitioned. */
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
         return home.submitLoads(loads);
     }
 
     @Override
     public Outcome execute(Command command) {
-        if (command instanceof Command.CreateCache create) {
+        if (command instanceof ControlCommand.CreateCache create) {
             return create(create);
         }
-        if (command instanceof Command.DestroyCache destroy && find(destroy.cacheId()) != null) {
+        if (command instanceof ControlCommand.DestroyCache destroy && find(destroy.cacheId()) != null) {
             return destroy(destroy);
         }
         PartitionedCache cache = partitioned.isEmpty() ? null : find(RoutedWrites.cacheOf(command));
@@ -183,7 +185,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
                 : Answers.await(cache.submit(command), operationTimeout()).get(0);
     }
 
-    private Outcome create(Command.CreateCache create) {
+    private Outcome create(ControlCommand.CreateCache create) {
         CacheDefinition definition = create.definition();
         boolean isPartitioned = definition.isPartitioned() && Amendment.of(definition) == null;
         if (isPartitioned) {
@@ -230,14 +232,14 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     }
 
     /** The coordinator deletes the partitions of shards that do not respond now. */
-    private Outcome destroy(Command.DestroyCache destroy) {
+    private Outcome destroy(ControlCommand.DestroyCache destroy) {
         long deadline = System.nanoTime() + operationTimeout().toNanos();
         Outcome outcome = home.execute(destroy);
         PartitionedCache cache = partitioned.remove(destroy.cacheId());
         if (cache != null) {
             cache.router.markDestroyed();
         }
-        Command partition = new Command.DestroyCache(Partition.idOf(destroy.cacheId()));
+        Command partition = new ControlCommand.DestroyCache(Partition.idOf(destroy.cacheId()));
         CompletableFuture<?>[] sent = directory.connections().stream()
                 .filter(shard -> shard.shard().id() != Topology.HOME)
                 .map(shard -> submitWhenConnected(shard, partition).exceptionally(failure -> List.of()))
