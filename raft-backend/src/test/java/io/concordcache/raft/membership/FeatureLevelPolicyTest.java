@@ -21,14 +21,14 @@ class FeatureLevelPolicyTest {
 
     @Test
     void theLevelIsRaisedWhenAllMembersSupportIt() {
-        assertThat(FeatureLevelPolicy.raise(peers(member(A), member(B), member(C), member(D)), 2))
+        assertThat(FeatureLevelPolicy.raise(peers(member(A), member(B), member(C), member(D)), 5))
                 .isNull();
     }
 
     @Test
     void anOlderLearnerBlocksItPermanently() {
         FeatureLevelPolicy.Blocked blocked =
-                FeatureLevelPolicy.raise(peers(member(A), member(B), member(D).of(null)), 2);
+                FeatureLevelPolicy.raise(peers(member(A), member(B), member(D).supporting(3)), 4);
 
         assertThat(blocked.why()).contains("d=d:1", "upgrade all members");
         assertThat(blocked.isTransient()).isFalse();
@@ -46,11 +46,10 @@ class FeatureLevelPolicyTest {
     }
 
     @Test
-    void anOlderMemberJoinsAtLevel1Only() {
-        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 1))
+    void aMemberJoinsOnlyAtALevelThatItSupports() {
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).supporting(3).build(), 4))
+                .contains("feature level 4", "upgrade it");
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).supporting(4).build(), 4))
                 .isNull();
-        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 2))
-                .contains("feature level 2", "upgrade it");
-        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).build(), 2)).isNull();
     }
 }

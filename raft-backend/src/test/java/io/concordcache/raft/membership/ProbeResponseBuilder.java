@@ -36,6 +36,7 @@ final class ProbeResponseBuilder {
     private Role role = Role.CANDIDATE;
     private String leader;
     private ClusterId clusterId = ClusterId.NONE;
+    private int maxLevel = FeatureLevel.LATEST + 1;
 
     private ProbeResponseBuilder(Member member) {
         this.member = member;
@@ -71,6 +72,11 @@ final class ProbeResponseBuilder {
         return this;
     }
 
+    ProbeResponseBuilder supporting(int level) {
+        maxLevel = level;
+        return this;
+    }
+
     ProbeResponseBuilder ledBy(Member leading) {
         leader = leading.id();
         role = leading.equals(member) ? Role.LEADER : Role.FOLLOWER;
@@ -103,7 +109,7 @@ final class ProbeResponseBuilder {
                 leader,
                 THREE,
                 replicas,
-                new Response.Details(clusterId, lastTerm, FeatureLevel.LATEST + 1, 0));
+                new Response.Details(clusterId, lastTerm, maxLevel, 0));
     }
 
     static ProbeResults peers(ProbeResponseBuilder own, ProbeResponseBuilder... others) {
