@@ -72,7 +72,7 @@ public enum Canary {
             CanaryScenario.memberFault(Fault.Kind.DELAY, ReadLeaseOption.LONG)),
     /** A shard accepts writes to slots whose entries are being copied to another shard. */
     IGNORED_FREEZE(
-            Map.of("io/concordcache/raft/core/Partition", List.of("acceptsWrite/isFrozenAt")),
+            Map.of("io/concordcache/raft/core/shard/Partition", List.of("acceptsWrite/isFrozenAt")),
             CanaryScenario.slotMove()),
     /** A restarted shard serves reads before the other shards have confirmed its slots. */
     UNCONFIRMED_SHARD(

@@ -1,8 +1,8 @@
 package io.concordcache.faults;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,11 +2,11 @@ package io.concordcache.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Change.Kind;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Change.Kind;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.concordcache.faults;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

@@ -1,15 +1,15 @@
 package io.concordcache.faults;
 
 import io.concordcache.jcache.ConcordConfiguration;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,8 +2,8 @@ package io.concordcache.faults;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.store.ConcordRelease;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.concordcache.faults;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.ShardAdmin;

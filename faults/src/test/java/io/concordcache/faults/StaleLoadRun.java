@@ -5,7 +5,7 @@ import io.concordcache.hibernate.stress.PostgreSql;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;

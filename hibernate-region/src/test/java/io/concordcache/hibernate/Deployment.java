@@ -3,7 +3,7 @@ package io.concordcache.hibernate;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;

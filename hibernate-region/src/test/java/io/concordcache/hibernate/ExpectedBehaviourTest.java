@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;

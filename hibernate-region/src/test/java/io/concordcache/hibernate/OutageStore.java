@@ -1,7 +1,7 @@
 package io.concordcache.hibernate;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;

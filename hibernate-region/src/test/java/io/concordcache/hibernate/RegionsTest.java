@@ -3,7 +3,7 @@ package io.concordcache.hibernate;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.local.LocalStore;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.ElementCollection;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import jakarta.transaction.Synchronization;

@@ -3,8 +3,8 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import java.io.Serializable;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.concordcache.hibernate.codec.ValueCodec;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.fuzz.Fuzz;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.MarshalException;

@@ -2,14 +2,14 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.PartitioningResolver;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.definition.Definitions;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 

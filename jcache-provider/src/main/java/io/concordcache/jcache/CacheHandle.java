@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.store.StoreCacheHandle;
+import io.concordcache.raft.store.adapter.StoreCacheHandle;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;

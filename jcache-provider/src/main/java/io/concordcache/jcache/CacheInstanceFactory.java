@@ -1,11 +1,11 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.ExpiryEvaluator;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.store.ExpiryAttribute;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.Tracing;
+import io.concordcache.raft.store.definition.CacheProperty;
+import io.concordcache.raft.store.definition.ExpiryAttribute;
 import java.util.Map;
 import javax.cache.CacheException;
 import javax.cache.configuration.FactoryBuilder;

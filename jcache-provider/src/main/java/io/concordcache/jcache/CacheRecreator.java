@@ -1,10 +1,10 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Objects;
 import java.util.stream.Stream;

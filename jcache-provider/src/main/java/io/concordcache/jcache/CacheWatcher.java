@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStore.Subscription;
 import io.concordcache.raft.store.ChangeListener;

@@ -4,7 +4,7 @@ import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.ValueSnapshot;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.spi.CacheAccess;

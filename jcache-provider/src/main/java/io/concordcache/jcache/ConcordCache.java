@@ -10,10 +10,10 @@ import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.jcache.operation.WritePath.WriteResult;
 import io.concordcache.raft.commit.ReadDeadline;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command.Returning;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
@@ -610,7 +610,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** Returns the remaining TTL of an entry: {@link #ETERNAL} if it never expires, empty if there is no entry. */
     public Optional<Duration> remainingTtl(K key) {
         checkOpen(key);
-        io.concordcache.raft.core.Entry entry = reads.peekDeadline(key);
+        io.concordcache.raft.core.value.Entry entry = reads.peekDeadline(key);
         if (entry == null) {
             return Optional.empty();
         }
@@ -625,7 +625,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      */
     public Optional<Versioned<V>> getVersioned(K key) {
         checkOpen(key);
-        io.concordcache.raft.core.Entry entry = reads.peek(key);
+        io.concordcache.raft.core.value.Entry entry = reads.peek(key);
         V value = entry == null ? null : codec.readValue(entry.value());
         return entry == null || value == null ? Optional.empty() : Optional.of(new Versioned<>(value, entry.version()));
     }

@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.Marshaller;
 import java.lang.reflect.ParameterizedType;

@@ -1,9 +1,9 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.format.CheckedEncoding;
 import java.lang.reflect.Type;
 import java.util.Set;
 import java.util.function.Function;

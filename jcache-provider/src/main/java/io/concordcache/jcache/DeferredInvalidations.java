@@ -1,8 +1,8 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.ExceptionTranslator;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;

@@ -1,12 +1,12 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.definition.Definitions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

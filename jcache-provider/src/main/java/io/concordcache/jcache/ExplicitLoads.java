@@ -2,7 +2,7 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.EncodedValue;
 import io.concordcache.jcache.operation.ExceptionTranslator;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import java.util.HashSet;

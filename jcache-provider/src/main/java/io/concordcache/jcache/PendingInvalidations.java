@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.SlotSet;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.raft.commit.ReadDeadline;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;

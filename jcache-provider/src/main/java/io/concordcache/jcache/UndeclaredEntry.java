@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.EntryCodec;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import javax.cache.Cache;
 
 /** An iterator's entry whose JSON value cannot be read until its type is declared. Its key is enough to evict it. */

@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStore.Subscription;

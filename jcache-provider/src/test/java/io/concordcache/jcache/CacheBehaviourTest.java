@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StartException;
 import java.io.Closeable;
@@ -481,8 +481,8 @@ class CacheBehaviourTest extends JCacheFixture {
         Cache<String, Integer> cache = impatient.createCache(name, types().build());
         CacheStore store = impatient.unwrap(ConcordCacheManager.class).node().store();
         long cacheId = Objects.requireNonNull(store.cache(name)).id();
-        io.concordcache.raft.core.Bytes key =
-                io.concordcache.raft.core.Bytes.wrap(new io.concordcache.raft.marshal.StandardMarshaller(
+        io.concordcache.raft.core.value.Bytes key =
+                io.concordcache.raft.core.value.Bytes.wrap(new io.concordcache.raft.marshal.StandardMarshaller(
                                 io.concordcache.raft.marshal.ClassFilter.forTypes(String.class),
                                 getClass().getClassLoader())
                         .marshal("k"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
-import io.concordcache.raft.store.StoreObserver;
+import io.concordcache.raft.store.metrics.StoreObserver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

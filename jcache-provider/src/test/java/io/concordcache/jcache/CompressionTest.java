@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.net.URI;

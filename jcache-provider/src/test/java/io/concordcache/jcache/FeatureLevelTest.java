@@ -3,12 +3,12 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.PrefixLock;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.SecuredStore.Role;
 import io.concordcache.jcache.SecuredStore.Topology;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.fuzz.SampleSize;
-import io.concordcache.raft.store.Definitions;
-import io.concordcache.raft.store.ExpiryAttribute;
+import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.ExpiryAttribute;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;

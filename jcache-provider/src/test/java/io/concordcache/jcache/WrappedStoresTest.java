@@ -2,9 +2,9 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheStore;

@@ -45,7 +45,7 @@ class ArchitectureTest {
 
     /** Values and collections of java.lang and java.util, without anything that could differ between replicas. */
     private static final DescribedPredicate<JavaClass> VALUES = resideInAnyPackage(
-                    R + "core", "java.lang", "java.util", "java.util.function", "java.util.stream", "org.jspecify..")
+                    R + "core..", "java.lang", "java.util", "java.util.function", "java.util.stream", "org.jspecify..")
             .and(not(belongToAnyOf(
                     Thread.class,
                     ThreadLocal.class,
@@ -68,7 +68,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule THE_CORE_IS_PURE = classes()
             .that()
-            .resideInAPackage(R + "core")
+            .resideInAPackage(R + "core..")
             .should()
             .onlyDependOnClassesThat(VALUES.or(new DescribedPredicate<>("arrays of the core") {
                 @Override
@@ -81,7 +81,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule THE_CORE_TAKES_NOTHING_FROM_THE_SYSTEM = noClasses()
             .that()
-            .resideInAPackage(R + "core")
+            .resideInAPackage(R + "core..")
             .should()
             .accessTargetWhere(new DescribedPredicate<JavaAccess<?>>("System offers more than arraycopy") {
                 @Override
@@ -94,7 +94,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_RANDOM_ORDER_IN_THE_CORE = noClasses()
             .that()
-            .resideInAPackage(R + "core")
+            .resideInAPackage(R + "core..")
             .should()
             .callMethod(Math.class, "random")
             .orShould()
@@ -271,6 +271,19 @@ class ArchitectureTest {
             .resideInAPackage("org.apache.ratis..");
 
     @ArchTest
+    static final ArchRule THE_CORE_IS_LAYERED = layered("core.value", "core.shard", "core");
+
+    @ArchTest
+    static final ArchRule THE_STORE_SPI_IS_LAYERED = layered(
+            "store.memory",
+            "store.metrics",
+            "store",
+            "store.concurrent",
+            "store.definition",
+            "store.admin",
+            "store.adapter");
+
+    @ArchTest
     static final ArchRule MEMBER_IS_LAYERED = layered(
             "member.memory",
             "member.history",
@@ -293,8 +306,14 @@ class ArchitectureTest {
             "ratis.lease");
 
     @ArchTest
-    static final ArchRule MARSHAL_IS_LAYERED =
-            layered("marshal.inspect", "marshal", "marshal.copy", "marshal.key", "marshal.json", "marshal.compress");
+    static final ArchRule MARSHAL_IS_LAYERED = layered(
+            "marshal.inspect",
+            "marshal.format",
+            "marshal",
+            "marshal.copy",
+            "marshal.key",
+            "marshal.json",
+            "marshal.compress");
 
     @ArchTest
     static final ArchRule WHAT_THE_ANNOTATIONS_SHARE_NEEDS_NO_LIBRARY = classes()

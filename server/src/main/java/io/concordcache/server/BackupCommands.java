@@ -1,8 +1,8 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.backup.Backup;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.shard.route.RoutingStore;
 import java.nio.file.Path;
 import java.time.Instant;

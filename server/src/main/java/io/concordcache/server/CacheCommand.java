@@ -1,6 +1,6 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.shard.route.RoutingStore;
 import picocli.CommandLine.Parameters;
 

@@ -1,9 +1,9 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.store.ClientActivity;
-import io.concordcache.raft.store.ClusterDiagnostics;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
-import io.concordcache.raft.store.LeasedClients;
+import io.concordcache.raft.store.admin.ClusterDiagnostics;
+import io.concordcache.raft.store.metrics.ClientActivity;
+import io.concordcache.raft.store.metrics.LeasedClients;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;

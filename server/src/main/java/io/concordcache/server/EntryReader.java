@@ -4,7 +4,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.MalformedJsonException;
 import io.concordcache.admin.EntryText;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import java.io.EOFException;
 import java.io.FilterReader;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.ShardAdmin;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.admin.ShardChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;

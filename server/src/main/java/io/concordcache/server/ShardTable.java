@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardConnection;

@@ -1,17 +1,17 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.Topology;
-import io.concordcache.raft.store.ClusterDiagnostics;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.admin.ClusterDiagnostics;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -28,13 +28,13 @@ class ArchitectureTest {
                     "io.concordcache.raft.backup",
                     "io.concordcache.raft.client",
                     "io.concordcache.raft.config",
-                    "io.concordcache.raft.core",
+                    "io.concordcache.raft.core..",
                     "io.concordcache.raft.files",
                     "io.concordcache.raft.management",
                     "io.concordcache.raft.member",
                     "io.concordcache.raft.settings",
                     "io.concordcache.raft.shard..",
-                    "io.concordcache.raft.store",
+                    "io.concordcache.raft.store..",
                     "io.concordcache.raft.text",
                     "io.concordcache.raft.tls");
 

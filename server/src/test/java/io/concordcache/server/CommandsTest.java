@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -14,8 +14,8 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

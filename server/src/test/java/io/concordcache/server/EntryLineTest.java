@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

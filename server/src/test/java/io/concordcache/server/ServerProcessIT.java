@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.FreePorts;
-import io.concordcache.raft.store.ConcordRelease;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import io.concordcache.server.runbook.Covers;
 import java.io.File;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;

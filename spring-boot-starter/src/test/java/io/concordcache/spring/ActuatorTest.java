@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.metrics.ConcordMetrics;
-import io.concordcache.raft.store.SqlChangeStatus;
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManagerFactory;

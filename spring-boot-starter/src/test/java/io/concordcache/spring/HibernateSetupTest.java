@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.spring.contract.StarterWarnings;
 import jakarta.persistence.EntityManagerFactory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.Marshaller;

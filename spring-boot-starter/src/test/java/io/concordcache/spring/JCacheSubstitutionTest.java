@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.spring.contract.StarterWarnings;
 import jakarta.persistence.EntityManagerFactory;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.definition.Definitions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

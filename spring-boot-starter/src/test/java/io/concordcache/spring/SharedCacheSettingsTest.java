@@ -3,9 +3,9 @@ package io.concordcache.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.config.CacheResolver;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.store.definition.CacheProperty;
+import io.concordcache.raft.store.definition.Definitions;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -3,9 +3,9 @@ package io.concordcache.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.concordcache.tck;
 
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.Member;

@@ -4,7 +4,7 @@ import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Grants;
 import io.concordcache.raft.access.Grants.Grant;
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.tls.PeerCertificate;
 import java.util.EnumSet;

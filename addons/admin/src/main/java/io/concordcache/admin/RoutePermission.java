@@ -1,7 +1,7 @@
 package io.concordcache.admin;
 
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Role;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,16 +1,16 @@
 package io.concordcache.admin;
 
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.plan.SlotPlacement;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardHealthCheck;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ShardHealth;
-import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.metrics.ShardMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.concordcache.admin;
 
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
+import io.concordcache.raft.store.admin.MemberUsage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -29,11 +29,11 @@ class ArchitectureTest {
                     "io.concordcache.metrics",
                     "io.concordcache.raft.access",
                     "io.concordcache.raft.config",
-                    "io.concordcache.raft.core",
+                    "io.concordcache.raft.core..",
                     "io.concordcache.raft.log",
                     "io.concordcache.raft.marshal..",
                     "io.concordcache.raft.shard..",
-                    "io.concordcache.raft.store",
+                    "io.concordcache.raft.store..",
                     "io.concordcache.raft.tls");
 
     @ArchTest
@@ -46,8 +46,8 @@ class ArchitectureTest {
                     "java..",
                     "org.jspecify..",
                     "io.concordcache.admin.write",
-                    "io.concordcache.raft.core",
-                    "io.concordcache.raft.store");
+                    "io.concordcache.raft.core..",
+                    "io.concordcache.raft.store..");
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =

@@ -1,12 +1,12 @@
 package io.concordcache.admin;
 
-import static io.concordcache.raft.core.Expiry.ETERNAL;
-import static io.concordcache.raft.core.Expiry.UNCHANGED;
+import static io.concordcache.raft.core.value.Expiry.ETERNAL;
+import static io.concordcache.raft.core.value.Expiry.UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.concordcache.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.store.ReadLevel;
 import java.math.BigDecimal;
 import java.math.BigInteger;

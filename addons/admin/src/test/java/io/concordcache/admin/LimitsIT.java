@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.admin.AdminPortFixture.Response;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;

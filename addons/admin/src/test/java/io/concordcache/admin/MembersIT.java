@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,7 +1,7 @@
 package io.concordcache.metrics;
 
-import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.StoreInstruments;
+import io.concordcache.raft.store.metrics.CertificateValidity;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

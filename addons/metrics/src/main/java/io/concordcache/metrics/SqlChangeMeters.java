@@ -1,7 +1,7 @@
 package io.concordcache.metrics;
 
 import io.concordcache.raft.store.SqlChangeSources;
-import io.concordcache.raft.store.SqlChangeStatus;
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -3,8 +3,8 @@ package io.concordcache.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.Garbage;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;

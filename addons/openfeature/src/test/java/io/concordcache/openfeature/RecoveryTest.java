@@ -12,7 +12,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.member.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.concordcache.faults.operator;
 import com.google.gson.JsonObject;
 import io.concordcache.faults.operator.ShardSupervisor.Holdings;
 import io.concordcache.faults.operator.Violation.Invariant;
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.shard.plan.ClusterView;

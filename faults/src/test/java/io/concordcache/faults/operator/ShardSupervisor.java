@@ -1,10 +1,10 @@
 package io.concordcache.faults.operator;
 
 import io.concordcache.faults.operator.Violation.Invariant;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology.Shard;
-import io.concordcache.raft.core.Topology.State;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology.Shard;
+import io.concordcache.raft.core.shard.Topology.State;
 import io.concordcache.raft.shard.plan.ClusterView;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.concordcache.faults.operator;
 
 import io.concordcache.faults.operator.Violation.Invariant;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;

@@ -3,7 +3,7 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

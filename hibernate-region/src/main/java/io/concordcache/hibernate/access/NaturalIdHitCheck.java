@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Objects;

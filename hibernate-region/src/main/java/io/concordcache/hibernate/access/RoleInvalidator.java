@@ -16,7 +16,7 @@ import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.inspect.KeyConversion;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayList;

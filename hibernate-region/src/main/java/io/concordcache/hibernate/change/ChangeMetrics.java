@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.change;
 
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.SqlChangeStatus;
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the state of a {@link ChangePoller} in a store's metrics and health, until it is closed. Thread-safe. */

@@ -16,7 +16,7 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreMetrics;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.region.FreshnessGate;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

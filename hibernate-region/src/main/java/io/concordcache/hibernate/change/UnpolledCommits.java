@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.raft.store.LeaseClock;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

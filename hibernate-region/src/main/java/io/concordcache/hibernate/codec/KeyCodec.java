@@ -2,7 +2,7 @@ package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.mapping.Role;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.config;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import java.util.List;
 
 /** The caches that an application has configured for a region factory that Concord's replaces. Not API. */

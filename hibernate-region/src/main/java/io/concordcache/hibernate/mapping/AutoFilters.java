@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.raft.store.LeaseClock;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;

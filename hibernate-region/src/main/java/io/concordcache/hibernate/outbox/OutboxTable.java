@@ -7,7 +7,7 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.Outbox.Item;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.StoreException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -4,7 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

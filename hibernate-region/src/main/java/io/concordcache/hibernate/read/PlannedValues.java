@@ -3,7 +3,7 @@ package io.concordcache.hibernate.read;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.region.BaseRegion;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.Role;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.store.RegionHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.MarshalException;
 import java.util.Comparator;
 import java.util.Map;

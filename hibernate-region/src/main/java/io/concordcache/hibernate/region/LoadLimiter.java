@@ -3,7 +3,7 @@ package io.concordcache.hibernate.region;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;

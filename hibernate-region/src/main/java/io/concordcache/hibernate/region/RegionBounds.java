@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 
 /** The eviction bounds of a region. Each may be {@link CacheDefinition#UNBOUNDED}. */
 record RegionBounds(long maxEntries, long maxBytes) {

@@ -1,12 +1,12 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
-import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

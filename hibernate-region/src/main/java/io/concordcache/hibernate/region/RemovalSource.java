@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.store.metrics.MissReason;
 
 /** What the store knows about the entries that a region has lost. Waits for no response. */
 interface RemovalSource {

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

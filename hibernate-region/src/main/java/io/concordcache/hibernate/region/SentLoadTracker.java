@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.region;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
-import io.concordcache.raft.store.JvmHeap;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.JvmHeap;
+import io.concordcache.raft.store.memory.NearCachePool;
 
 /**
  * Remembers the hashes of the values that a client has loaded into one region. A client has no replica to check, so

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.mapping.CacheMapping;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.ClearCause;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

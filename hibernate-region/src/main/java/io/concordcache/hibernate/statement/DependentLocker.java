@@ -16,7 +16,7 @@ import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

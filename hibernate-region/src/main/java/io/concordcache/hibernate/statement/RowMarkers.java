@@ -3,7 +3,7 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.codec.IdSpellings;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Slot;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;

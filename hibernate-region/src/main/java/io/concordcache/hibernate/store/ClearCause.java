@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Locale;
 
 /** Why all entries of a role are invalidated. The labels are the values of a meter's tag. */

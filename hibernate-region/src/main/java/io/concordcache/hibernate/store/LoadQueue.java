@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

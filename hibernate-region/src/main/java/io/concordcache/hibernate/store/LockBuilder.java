@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.PrefixLock;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
-import io.concordcache.raft.core.WriteCheck;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.WriteCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.concordcache.hibernate.store;
 
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.store.CacheStore;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.store.StoreException;
 import java.util.List;
 import org.hibernate.cache.CacheException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.store.BackgroundTimer;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.concurrent.BackgroundTimer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;

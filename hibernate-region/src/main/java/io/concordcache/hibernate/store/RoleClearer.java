@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.StoreException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.ByteBuffer;
 
 /**

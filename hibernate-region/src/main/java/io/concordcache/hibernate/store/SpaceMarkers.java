@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 
 /** The entries of the timestamps region that tell whether cacheable queries read a query space. No method waits for the network. Thread-safe. */
 public interface SpaceMarkers {

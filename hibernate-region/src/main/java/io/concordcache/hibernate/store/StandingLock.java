@@ -2,9 +2,9 @@ package io.concordcache.hibernate.store;
 
 import io.concordcache.hibernate.store.SpaceMarkers.Marker;
 import io.concordcache.hibernate.store.SpaceMarkers.State;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

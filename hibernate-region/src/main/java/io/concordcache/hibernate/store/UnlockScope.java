@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Slot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.WriteCheck;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.WriteCheck;
 import org.jspecify.annotations.Nullable;
 
 /**

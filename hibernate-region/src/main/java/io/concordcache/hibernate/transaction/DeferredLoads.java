@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;

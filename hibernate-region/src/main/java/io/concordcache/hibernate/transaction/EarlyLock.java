@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.CommitPredictor;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import java.util.Objects;
 
 /** A key, marker or query space. */

@@ -2,9 +2,9 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

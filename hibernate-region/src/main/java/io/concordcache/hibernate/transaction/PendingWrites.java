@@ -2,7 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 

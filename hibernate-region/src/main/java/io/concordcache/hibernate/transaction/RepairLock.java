@@ -3,7 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.value.LockId;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.jdbc.CommitFailures;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;

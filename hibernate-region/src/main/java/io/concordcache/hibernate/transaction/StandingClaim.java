@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -4,9 +4,9 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.hibernate.store.UnlockScope;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.Stamp;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 

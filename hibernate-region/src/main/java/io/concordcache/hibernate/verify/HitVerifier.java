@@ -17,7 +17,7 @@ import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.SampledRegion;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -4,7 +4,7 @@ import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.hibernate.cache.CacheException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.math.BigDecimal;
 import java.text.Collator;
 import java.time.OffsetDateTime;

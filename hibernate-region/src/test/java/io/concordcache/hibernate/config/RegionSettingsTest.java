@@ -3,8 +3,8 @@ package io.concordcache.hibernate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.concordcache.hibernate.outbox;
 
 import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
-import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.adapter.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

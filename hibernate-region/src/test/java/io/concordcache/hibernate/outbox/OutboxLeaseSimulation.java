@@ -1,16 +1,16 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.concordcache.hibernate.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

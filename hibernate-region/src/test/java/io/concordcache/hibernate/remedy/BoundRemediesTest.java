@@ -6,7 +6,7 @@ import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.settings.ClientSettings;
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.remedy;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;

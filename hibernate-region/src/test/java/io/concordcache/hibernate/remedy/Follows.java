@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.remedy;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -2,7 +2,7 @@ package io.concordcache.hibernate.remedy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;

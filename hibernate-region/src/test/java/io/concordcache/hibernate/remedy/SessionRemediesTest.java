@@ -2,7 +2,7 @@ package io.concordcache.hibernate.remedy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.store.MissReason;
+import io.concordcache.raft.store.metrics.MissReason;
 import jakarta.persistence.Entity;
 import jakarta.persistence.OneToMany;
 import java.time.LocalDateTime;

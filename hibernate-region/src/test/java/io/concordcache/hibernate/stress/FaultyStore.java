@@ -2,12 +2,12 @@ package io.concordcache.hibernate.stress;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.stress.Observation.Kind;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.OutcomeUnknownException;

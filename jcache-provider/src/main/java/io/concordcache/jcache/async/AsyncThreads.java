@@ -1,6 +1,6 @@
 package io.concordcache.jcache.async;
 
-import io.concordcache.raft.store.LimitedExecutor;
+import io.concordcache.raft.store.concurrent.LimitedExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;

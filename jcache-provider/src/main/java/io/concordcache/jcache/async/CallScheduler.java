@@ -2,7 +2,7 @@ package io.concordcache.jcache.async;
 
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.operation.ExceptionTranslator;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;

@@ -1,6 +1,6 @@
 package io.concordcache.jcache.async;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayDeque;

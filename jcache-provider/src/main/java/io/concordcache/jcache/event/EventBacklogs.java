@@ -1,9 +1,9 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.memory.JvmHeap;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.WeakHashMap;

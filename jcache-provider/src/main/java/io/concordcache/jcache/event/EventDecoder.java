@@ -1,8 +1,8 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.jcache.operation.EntryCodec;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.near.HeapEstimator;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EventGaps;

@@ -1,15 +1,15 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheRejectedException;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.node.ExitHook;
 import java.util.ArrayList;

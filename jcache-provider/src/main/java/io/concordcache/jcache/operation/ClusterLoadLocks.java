@@ -1,7 +1,7 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;

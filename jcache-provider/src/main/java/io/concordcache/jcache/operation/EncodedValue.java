@@ -1,6 +1,6 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**

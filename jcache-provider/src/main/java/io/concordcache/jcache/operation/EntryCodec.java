@@ -1,10 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheRejectedException;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.marshal.CheckedEncoding;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
@@ -14,6 +13,7 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.EditDetector;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.format.CheckedEncoding;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.lang.invoke.MethodType;
 import java.util.List;

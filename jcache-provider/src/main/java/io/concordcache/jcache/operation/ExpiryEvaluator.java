@@ -1,7 +1,7 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

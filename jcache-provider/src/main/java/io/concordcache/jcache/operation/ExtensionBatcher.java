@@ -1,12 +1,12 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.Succession;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayDeque;
 import java.util.Collection;

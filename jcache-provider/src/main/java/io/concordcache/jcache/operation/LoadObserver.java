@@ -1,11 +1,11 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.RefusedLoadMonitor;
+import io.concordcache.raft.store.adapter.RefusedLoadMonitor;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheRejectedException;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.marshal.key.KeyFingerprint;
@@ -10,8 +10,8 @@ import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.JvmHeap;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.JvmHeap;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 

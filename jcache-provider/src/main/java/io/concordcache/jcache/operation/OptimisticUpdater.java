@@ -1,12 +1,12 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;

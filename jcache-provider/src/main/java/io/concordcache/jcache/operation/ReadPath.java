@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.commit.ReadDeadline;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.concordcache.jcache.operation;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

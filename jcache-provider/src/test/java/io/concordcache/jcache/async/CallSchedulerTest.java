@@ -3,7 +3,7 @@ package io.concordcache.jcache.async;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.concordcache.jcache.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;

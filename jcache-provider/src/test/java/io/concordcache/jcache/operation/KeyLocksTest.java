@@ -3,7 +3,7 @@ package io.concordcache.jcache.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
 import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;

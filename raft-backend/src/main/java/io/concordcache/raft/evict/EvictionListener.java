@@ -1,6 +1,6 @@
 package io.concordcache.raft.evict;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 
 /** Is notified of evictions and their cause. Must not block. */
 public interface EvictionListener {

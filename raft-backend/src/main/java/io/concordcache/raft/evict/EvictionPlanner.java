@@ -1,15 +1,15 @@
 package io.concordcache.raft.evict;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.store.ReadBuffer;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.store.concurrent.ReadBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

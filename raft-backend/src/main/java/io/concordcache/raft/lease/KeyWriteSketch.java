@@ -1,7 +1,7 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 
 /**
  * Tracks, in fixed memory, the last write of every key and whether caching it on clients pays off. Keys with colliding

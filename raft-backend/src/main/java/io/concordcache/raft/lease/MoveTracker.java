@@ -1,9 +1,9 @@
 package io.concordcache.raft.lease;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.near.RecentReads;
 import java.util.Collections;
 import java.util.HashMap;

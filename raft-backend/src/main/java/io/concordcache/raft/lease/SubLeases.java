@@ -1,11 +1,11 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.near.Invalidation;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.SubLeaseGrant;

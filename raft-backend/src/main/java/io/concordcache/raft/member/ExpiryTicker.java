@@ -3,7 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Expiry;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;

@@ -7,7 +7,7 @@ import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.lease.ReadLeaseManager;
-import io.concordcache.raft.store.LeaseClock;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 

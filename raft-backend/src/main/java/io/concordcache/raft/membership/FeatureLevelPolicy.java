@@ -1,8 +1,8 @@
 package io.concordcache.raft.membership;
 
-import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.store.ConcordRelease;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Applied;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Observers;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.store.EngineMetric;
-import io.concordcache.raft.store.EngineMetric.Kind;
+import io.concordcache.raft.store.metrics.EngineMetric;
+import io.concordcache.raft.store.metrics.EngineMetric.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.PeerRequest;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.shard;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.ShardConnection;
 import io.concordcache.raft.shard.route.ShardDirectory;

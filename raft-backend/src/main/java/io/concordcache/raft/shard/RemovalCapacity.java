@@ -1,10 +1,10 @@
 package io.concordcache.raft.shard;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Footprint;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.memory.DataLimit;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.plan.SlotPlacement;

@@ -2,8 +2,8 @@ package io.concordcache.raft.shard;
 
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.route.ShardConnector;

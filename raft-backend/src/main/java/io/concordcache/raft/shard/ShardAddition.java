@@ -3,10 +3,10 @@ package io.concordcache.raft.shard;
 import static io.concordcache.raft.shard.TopologyEditor.refused;
 
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.move.AnnouncementPolicy;
 import io.concordcache.raft.shard.move.ChangeEffects;
 import io.concordcache.raft.shard.move.TopologyChanges;

@@ -3,7 +3,7 @@ package io.concordcache.raft.shard;
 import static io.concordcache.raft.shard.TopologyEditor.refused;
 
 import io.concordcache.raft.core.RecoveryStep;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.move.ChangeEffects;
 import io.concordcache.raft.shard.move.TopologyChanges;
 import io.concordcache.raft.shard.plan.ClusterView;
@@ -11,7 +11,7 @@ import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.admin.ShardChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

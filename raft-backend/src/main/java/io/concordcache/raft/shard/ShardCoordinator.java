@@ -1,15 +1,15 @@
 package io.concordcache.raft.shard;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;

@@ -2,8 +2,8 @@ package io.concordcache.raft.shard;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.lease;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.history.Recorder;
 import java.util.ArrayList;
 import java.util.Arrays;

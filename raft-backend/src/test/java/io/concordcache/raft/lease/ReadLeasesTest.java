@@ -3,9 +3,9 @@ package io.concordcache.raft.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.Member;
 import java.util.List;
 import org.junit.jupiter.api.Test;

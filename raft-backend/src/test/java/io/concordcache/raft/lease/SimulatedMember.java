@@ -8,7 +8,7 @@ import static io.concordcache.raft.lease.LeaseSimulation.never;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.lease.LeaseSimulation.Entry;
 import io.concordcache.raft.lease.LeaseSimulation.PendingRead;

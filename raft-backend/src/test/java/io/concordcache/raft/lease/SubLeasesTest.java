@@ -3,13 +3,13 @@ package io.concordcache.raft.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.HeapLayout;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.near.Invalidation;
 import io.concordcache.raft.near.SubLeaseGrant;
 import java.lang.management.ManagementFactory;

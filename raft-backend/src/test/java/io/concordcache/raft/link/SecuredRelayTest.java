@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.ClientId;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.settings.ClientSettings;

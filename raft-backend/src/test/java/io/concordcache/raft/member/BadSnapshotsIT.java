@@ -5,7 +5,7 @@ import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.ratis.storage.SnapshotFile;

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClientSettings;

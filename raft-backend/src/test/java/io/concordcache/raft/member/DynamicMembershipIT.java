@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;

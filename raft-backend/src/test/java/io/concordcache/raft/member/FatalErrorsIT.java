@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;

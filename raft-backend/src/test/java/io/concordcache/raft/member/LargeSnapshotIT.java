@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.log.LogFiles;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.settings.Durability;

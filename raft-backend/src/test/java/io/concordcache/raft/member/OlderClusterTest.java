@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Archives;
 import io.concordcache.raft.core.CacheMachine;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.ratis.link.RaftPeers;

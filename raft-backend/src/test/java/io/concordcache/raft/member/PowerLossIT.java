@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.lease.LeaseMarker;

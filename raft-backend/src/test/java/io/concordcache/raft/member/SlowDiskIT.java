@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.ratis.log.SlowDisk;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;

@@ -9,7 +9,7 @@ import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
 import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import org.junit.jupiter.api.Test;

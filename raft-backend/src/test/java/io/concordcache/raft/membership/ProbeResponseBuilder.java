@@ -1,6 +1,6 @@
 package io.concordcache.raft.membership;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;

@@ -2,16 +2,16 @@ package io.concordcache.raft.shard;
 
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.shard.move.MoveLimits;
 import io.concordcache.raft.shard.move.RebalanceRound;

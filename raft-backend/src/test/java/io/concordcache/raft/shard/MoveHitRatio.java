@@ -3,12 +3,12 @@ package io.concordcache.raft.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardConnection;

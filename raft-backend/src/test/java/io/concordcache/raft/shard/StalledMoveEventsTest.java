@@ -2,13 +2,13 @@ package io.concordcache.raft.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.store.ChangeListener;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.shard.LocalShards;
 import io.concordcache.raft.shard.ShardCoordinator;
 import org.junit.jupiter.api.AfterEach;

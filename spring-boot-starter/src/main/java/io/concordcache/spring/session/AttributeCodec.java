@@ -1,6 +1,6 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.MarshalException;
@@ -9,7 +9,7 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

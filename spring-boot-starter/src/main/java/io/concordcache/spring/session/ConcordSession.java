@@ -1,7 +1,7 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.jcache.event.EventQueue;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import java.util.HashMap;

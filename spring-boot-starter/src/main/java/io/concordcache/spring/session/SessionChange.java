@@ -1,6 +1,6 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

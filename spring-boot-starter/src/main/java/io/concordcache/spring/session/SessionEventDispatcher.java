@@ -1,7 +1,7 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.jcache.event.EventQueue;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;

@@ -1,6 +1,6 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.spring.session.ConcordSession.StoredSession;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.concordcache.spring.session;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
-import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.PropertyResolver;

@@ -1,8 +1,8 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.raft.bytes.Varint;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;

@@ -2,11 +2,11 @@ package io.concordcache.spring.session;
 
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.spring.session.ConcordSession.Access;
 import io.concordcache.spring.session.ConcordSession.StoredSession;

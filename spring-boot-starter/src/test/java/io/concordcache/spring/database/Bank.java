@@ -8,7 +8,7 @@ import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.spring.Boot;

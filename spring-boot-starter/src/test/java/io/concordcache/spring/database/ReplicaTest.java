@@ -274,7 +274,7 @@ class ReplicaTest {
                                         bank.read(() -> bank.balances.getOnce(id, () -> bank.account(id).balance)));
                     };
                     try (StarterWarnings warnings =
-                            new StarterWarnings("io.concordcache.raft.store.RefusedLoadMonitor")) {
+                            new StarterWarnings("io.concordcache.raft.store.adapter.RefusedLoadMonitor")) {
                         for (int i = 0; i < 24; i++) {
                             request.run();
                             if (i > 6) {

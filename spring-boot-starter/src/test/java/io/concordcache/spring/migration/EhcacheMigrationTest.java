@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.spring.MigrationPage;
 import java.io.IOException;
 import java.time.Duration;

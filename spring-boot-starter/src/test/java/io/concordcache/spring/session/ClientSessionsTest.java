@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientCounters;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.EntryReader;

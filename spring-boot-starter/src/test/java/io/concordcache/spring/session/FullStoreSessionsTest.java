@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.member.StoreRole;

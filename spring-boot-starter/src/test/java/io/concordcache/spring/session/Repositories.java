@@ -2,7 +2,7 @@ package io.concordcache.spring.session;
 
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.context.ApplicationEventPublisher;

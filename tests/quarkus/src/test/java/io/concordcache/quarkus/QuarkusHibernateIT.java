@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;

@@ -3,7 +3,7 @@ package io.concordcache.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

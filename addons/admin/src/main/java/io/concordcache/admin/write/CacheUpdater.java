@@ -1,15 +1,15 @@
 package io.concordcache.admin.write;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.definition.Definitions;
 import java.util.List;
 
 /**

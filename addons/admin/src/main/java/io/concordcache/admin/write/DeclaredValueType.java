@@ -1,6 +1,6 @@
 package io.concordcache.admin.write;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Locale;

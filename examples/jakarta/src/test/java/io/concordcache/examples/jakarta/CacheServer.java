@@ -1,8 +1,8 @@
 package io.concordcache.examples.jakarta;
 
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RegionUse;

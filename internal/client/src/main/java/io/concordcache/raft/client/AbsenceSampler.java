@@ -1,7 +1,7 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.wire.Response;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.RelayRoutes;

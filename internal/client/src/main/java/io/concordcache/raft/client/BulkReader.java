@@ -1,7 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.link.ResponseStream;

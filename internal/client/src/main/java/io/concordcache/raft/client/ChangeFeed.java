@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.AppliedIndex;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.link.ResponseStream;
@@ -12,9 +12,9 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.store.adapter.StoreCacheHandle;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;

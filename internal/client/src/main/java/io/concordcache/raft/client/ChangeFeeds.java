@@ -1,17 +1,17 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.BoundedStalenessCache;
-import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.adapter.Answers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,18 +1,18 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.NotSentException;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberDiagnostics;
 import io.concordcache.raft.store.OutcomeUnknownException;
-import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.admin.ConcordRelease;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
+import io.concordcache.raft.store.admin.ShardChange;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

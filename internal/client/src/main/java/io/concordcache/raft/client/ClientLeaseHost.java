@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;

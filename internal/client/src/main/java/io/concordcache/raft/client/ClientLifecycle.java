@@ -1,13 +1,13 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.settings.ClientSettings;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import io.concordcache.raft.wire.StatusRequest;
 import java.util.Set;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.store.ReadBuffer;
+import io.concordcache.raft.store.concurrent.ReadBuffer;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;

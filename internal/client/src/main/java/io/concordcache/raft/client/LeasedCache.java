@@ -1,13 +1,13 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.near.SubLeaseGrant;
-import io.concordcache.raft.store.LeaseClock;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.concurrent.LeaseClock;
+import io.concordcache.raft.store.memory.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

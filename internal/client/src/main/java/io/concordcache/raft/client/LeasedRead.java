@@ -1,7 +1,7 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.near.EntryDigest;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.SubLeaseGrant;

@@ -1,19 +1,19 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.NearBounds;
-import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.concurrent.LeaseClock;
+import io.concordcache.raft.store.memory.NearBounds;
+import io.concordcache.raft.store.memory.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StatusRequest;

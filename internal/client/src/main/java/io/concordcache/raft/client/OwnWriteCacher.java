@@ -1,16 +1,16 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
-import io.concordcache.raft.store.LeaseClock;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.store.Member;

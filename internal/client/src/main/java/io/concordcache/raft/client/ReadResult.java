@@ -1,6 +1,6 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

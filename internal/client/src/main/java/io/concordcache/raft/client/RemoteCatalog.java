@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.AdminRequest;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Applied;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.Member;

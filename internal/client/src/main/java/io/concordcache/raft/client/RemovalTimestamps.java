@@ -1,10 +1,10 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,14 +2,14 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.settings.ClientSettings;

@@ -3,8 +3,8 @@ package io.concordcache.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;

@@ -3,7 +3,7 @@ package io.concordcache.raft.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;

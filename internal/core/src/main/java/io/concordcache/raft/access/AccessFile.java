@@ -1,6 +1,6 @@
 package io.concordcache.raft.access;
 
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.TextFile;
 import java.io.IOException;

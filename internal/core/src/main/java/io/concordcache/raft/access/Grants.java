@@ -1,17 +1,17 @@
 package io.concordcache.raft.access;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.Role;
-import io.concordcache.raft.store.ExpiryAttribute;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.definition.ExpiryAttribute;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,12 +1,12 @@
 package io.concordcache.raft.backup;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.store.CacheStore;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.backup;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.ClientId;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.List;
 
 /** Visits the caches and entries of a backup, and skips sessions, leases, transfers and locks. */

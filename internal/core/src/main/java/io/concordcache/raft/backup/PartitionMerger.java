@@ -1,11 +1,11 @@
 package io.concordcache.raft.backup;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.commit;
 
-import io.concordcache.raft.core.Applied;
+import io.concordcache.raft.core.value.Applied;
 import io.concordcache.raft.store.Tracing;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.concordcache.raft.commit;
 
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.commit;
 
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;

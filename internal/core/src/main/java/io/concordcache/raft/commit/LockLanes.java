@@ -1,9 +1,9 @@
 package io.concordcache.raft.commit;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics.CommitMetrics;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.commit;
 
-import io.concordcache.raft.store.BackgroundTimer;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.store.concurrent.BackgroundTimer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;

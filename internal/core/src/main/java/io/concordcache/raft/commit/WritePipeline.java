@@ -1,20 +1,20 @@
 package io.concordcache.raft.commit;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.settings.SizeLimits;
-import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
+import io.concordcache.raft.store.adapter.Answers;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;

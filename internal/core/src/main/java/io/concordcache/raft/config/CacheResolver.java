@@ -1,11 +1,11 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.access.Glob;
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.store.definition.CacheProperty;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -5,10 +5,10 @@ import static io.concordcache.raft.config.SettingType.GB;
 import static io.concordcache.raft.config.SettingType.KB;
 import static io.concordcache.raft.config.SettingType.MB;
 
-import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.marshal.compress.Compression;
-import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

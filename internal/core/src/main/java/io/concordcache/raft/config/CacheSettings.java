@@ -1,7 +1,7 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

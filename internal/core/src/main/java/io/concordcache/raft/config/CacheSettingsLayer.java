@@ -1,9 +1,9 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.access.Glob;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.marshal.ValueFormat;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import java.util.Comparator;

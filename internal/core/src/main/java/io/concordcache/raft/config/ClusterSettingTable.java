@@ -4,7 +4,7 @@ import static io.concordcache.raft.config.Setting.CLUSTER_MEMBERS;
 import static io.concordcache.raft.config.Setting.NETWORKED;
 import static io.concordcache.raft.config.Setting.STORES;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.LostMajorityPolicy;

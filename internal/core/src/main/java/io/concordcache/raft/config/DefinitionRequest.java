@@ -1,12 +1,12 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.definition.CacheProperty;
+import io.concordcache.raft.store.definition.Definitions;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.config.CacheResolver.Source;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.settings.ClientSettings;
-import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.definition.CacheProperty;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;

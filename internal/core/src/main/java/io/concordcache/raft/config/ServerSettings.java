@@ -1,7 +1,7 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;

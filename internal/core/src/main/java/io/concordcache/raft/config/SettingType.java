@@ -1,7 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import io.concordcache.raft.text.Switches;
 import io.concordcache.raft.tls.TextFile;
 import java.math.BigDecimal;

@@ -8,7 +8,7 @@ import static io.concordcache.raft.config.SettingType.MB;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.settings.SnapshotTriggers;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.concordcache.raft.core;
 
 import io.concordcache.raft.core.Footprint.Counter;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Entry;
 
 /** Tracks one cache's share of the {@link Footprint}. Confined to the writer thread. */
 final class CacheFootprint {

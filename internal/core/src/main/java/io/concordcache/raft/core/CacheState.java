@@ -1,5 +1,20 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.Stamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,5 +1,13 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Role;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+
 /**
  * Decodes a command that was reassembled from chunks, so that the core does not depend on the wire format. Must be a
  * pure function.

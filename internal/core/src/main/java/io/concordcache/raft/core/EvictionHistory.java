@@ -1,5 +1,10 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
 import org.jspecify.annotations.Nullable;
 
 /**

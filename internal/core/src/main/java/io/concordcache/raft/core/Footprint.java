@@ -1,5 +1,10 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**

@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 

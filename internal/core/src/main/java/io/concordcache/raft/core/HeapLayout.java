@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+
 /**
  * How a JVM lays objects out, for estimates of heap use. Estimates are local to a member: they never affect how the log is applied.
  *

@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+
 /**
  * Remembers a small number for each key, in bounded memory and only for statistics. Beyond its capacity it forgets keys, but however many
  * it has seen, it mistakes fewer than one new key in a hundred for a known one. Single writer; {@link #get} may run concurrently with it.

@@ -1,5 +1,12 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Role;
+import io.concordcache.raft.core.value.Slot;
 import java.util.List;
 
 /** A command that stores a value from a database, or that refuses the loads which may be stale. */

@@ -1,5 +1,8 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

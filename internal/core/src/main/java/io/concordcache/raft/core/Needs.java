@@ -1,5 +1,8 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Role;
+
 /**
  * Collects the permissions that a request requires. The caller must have all of them; a request that reports none is
  * open to all.

@@ -1,5 +1,6 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,13 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.SlotWriteTimes;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.List;
 
 /** A step that keeps one owner for each slot when a shard's log is rolled back. See docs/adr/0044-shard-recovery.md. */

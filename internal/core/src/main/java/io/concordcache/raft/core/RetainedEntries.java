@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

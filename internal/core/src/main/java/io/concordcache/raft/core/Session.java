@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;

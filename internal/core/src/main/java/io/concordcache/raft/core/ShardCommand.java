@@ -1,5 +1,13 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Role;
 import java.util.List;
 
 /**

@@ -1,5 +1,20 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardRecoveryState;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

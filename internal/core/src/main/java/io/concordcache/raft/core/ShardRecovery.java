@@ -3,6 +3,18 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.ShardLedger.FAILED;
 import static io.concordcache.raft.core.ShardLedger.HELD;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardRecoveryState;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Stamp;
+
 /** Applies {@link RecoveryStep}s. Single writer; any thread may read {@link #current}. */
 final class ShardRecovery {
     private final CacheState state;

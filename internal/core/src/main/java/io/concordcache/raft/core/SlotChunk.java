@@ -1,5 +1,8 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 
 /** Some of the entries and key locks of the slots that a move carries. */

@@ -1,5 +1,8 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collections;

@@ -1,5 +1,16 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.Role;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.WriteCheck;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

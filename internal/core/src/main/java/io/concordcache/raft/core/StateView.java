@@ -1,5 +1,18 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardRecoveryState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.SlotWriteTimes;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;

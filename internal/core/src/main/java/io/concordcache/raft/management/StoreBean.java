@@ -1,10 +1,10 @@
 package io.concordcache.raft.management;
 
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 package io.concordcache.raft.near;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.ChangeListener;
-import io.concordcache.raft.store.NearBounds;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.NearBounds;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.near;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

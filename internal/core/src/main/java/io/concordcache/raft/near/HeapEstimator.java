@@ -1,11 +1,11 @@
 package io.concordcache.raft.near;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.HeapLayout;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.marshal.inspect.ModuleAccess;
-import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.memory.JvmHeap;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.near;
 
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.Slot;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.concordcache.raft.settings;
 
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 
 /**
  * The size limits that members and clients check before a write.

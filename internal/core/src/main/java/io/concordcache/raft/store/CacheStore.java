@@ -1,15 +1,18 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.store.memory.NearBounds;
+import io.concordcache.raft.store.metrics.EngineMetric;
+import io.concordcache.raft.store.metrics.StoreObserver;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -139,7 +142,7 @@ public interface CacheStore extends AutoCloseable {
 
     /**
      * Returns the definition that a server's settings give the named cache, which need not exist. The
-     * {@linkplain CacheProperty#origin origins} show which values the settings specify: none for an embedded
+     * {@linkplain io.concordcache.raft.store.definition.CacheProperty#origin origins} show which values the settings specify: none for an embedded
      * member. Blocks on a client.
      *
      * @param name not null and not empty
@@ -261,7 +264,7 @@ public interface CacheStore extends AutoCloseable {
     long lastStamp();
 
     /**
-     * Returns the timestamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that starts now,
+     * Returns the timestamp for the {@link io.concordcache.raft.core.value.Condition.AbsentSince} of a load that starts now,
      * which is always positive. Sends no request. It is safe to use at any time, and after a linearizable read of a key it is not
      * behind any acknowledged write of that key.
      */

@@ -1,6 +1,6 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

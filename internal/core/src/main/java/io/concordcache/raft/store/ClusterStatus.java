@@ -1,6 +1,8 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.store.metrics.ClientActivity;
+import io.concordcache.raft.store.metrics.LeasedClients;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

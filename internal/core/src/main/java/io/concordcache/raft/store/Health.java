@@ -2,6 +2,7 @@ package io.concordcache.raft.store;
 
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.store.metrics.StoreObserver;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

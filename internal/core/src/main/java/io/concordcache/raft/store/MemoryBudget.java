@@ -1,5 +1,9 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.store.memory.DataBounds;
+import io.concordcache.raft.store.memory.JvmHeap;
+import io.concordcache.raft.store.memory.MemoryLimit;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;

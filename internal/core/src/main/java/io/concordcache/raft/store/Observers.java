@@ -1,6 +1,7 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.store.metrics.StoreObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

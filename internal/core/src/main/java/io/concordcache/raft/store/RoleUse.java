@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;

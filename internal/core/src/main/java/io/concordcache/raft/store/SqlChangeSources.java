@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.store.metrics.SqlChangeStatus;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;

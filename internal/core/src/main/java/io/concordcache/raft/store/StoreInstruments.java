@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.store.metrics.CertificateValidity;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,10 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.metrics.ClientActivity;
+import io.concordcache.raft.store.metrics.LeasedClients;
+import io.concordcache.raft.store.metrics.ShardMetrics;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

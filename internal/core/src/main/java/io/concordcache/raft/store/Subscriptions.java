@@ -1,6 +1,6 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

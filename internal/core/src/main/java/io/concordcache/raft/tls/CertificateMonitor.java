@@ -1,7 +1,7 @@
 package io.concordcache.raft.tls;
 
-import io.concordcache.raft.store.CertificateValidity;
-import io.concordcache.raft.store.CertificateValidity.Kind;
+import io.concordcache.raft.store.metrics.CertificateValidity;
+import io.concordcache.raft.store.metrics.CertificateValidity.Kind;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

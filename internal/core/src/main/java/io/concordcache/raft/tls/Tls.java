@@ -1,7 +1,7 @@
 package io.concordcache.raft.tls;
 
-import io.concordcache.raft.store.CertificateValidity;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.metrics.CertificateValidity;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;

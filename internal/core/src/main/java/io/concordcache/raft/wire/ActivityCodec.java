@@ -5,10 +5,10 @@ import static io.concordcache.raft.wire.FieldCodec.readOptional;
 import static io.concordcache.raft.wire.FieldCodec.writeList;
 import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
-import io.concordcache.raft.store.ClientActivity;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.metrics.ClientActivity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

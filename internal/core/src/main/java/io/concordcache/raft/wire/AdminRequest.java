@@ -1,9 +1,9 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.admin.ShardChange;
 import org.jspecify.annotations.Nullable;
 
 /** A request that administers the cluster: its members, leader, snapshots, feature level and shards. */

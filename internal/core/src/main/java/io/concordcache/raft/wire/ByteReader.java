@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
 import io.concordcache.raft.bytes.ByteInput;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

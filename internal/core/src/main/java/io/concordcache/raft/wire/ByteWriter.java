@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
 import io.concordcache.raft.bytes.ByteOutput;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.charset.StandardCharsets;
 
 /** Writes messages, log entries and snapshots. */

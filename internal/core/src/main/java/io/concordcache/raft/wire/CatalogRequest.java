@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.core.value.CacheInfo;
 import java.util.List;
 
 /** A request for the caches that exist, their definitions or their partitions. */

@@ -1,15 +1,15 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

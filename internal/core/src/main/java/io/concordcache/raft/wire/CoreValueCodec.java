@@ -1,10 +1,10 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,9 +5,9 @@ import static io.concordcache.raft.wire.FieldCodec.readOptional;
 import static io.concordcache.raft.wire.FieldCodec.writeList;
 import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
-import io.concordcache.raft.store.CertificateValidity;
-import io.concordcache.raft.store.MemberDiagnostics;
-import io.concordcache.raft.store.MemberDiagnostics.Connection;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberDiagnostics.Connection;
+import io.concordcache.raft.store.metrics.CertificateValidity;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.ClientId;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.List;
 import java.util.function.ToLongBiFunction;
 

@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 
 /** Encodes and decodes an {@link Outcome}: status, previous version, new version, and the previous value if present. */
 final class OutcomeCodec {

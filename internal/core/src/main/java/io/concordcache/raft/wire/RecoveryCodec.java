@@ -6,10 +6,10 @@ import static io.concordcache.raft.wire.ShardCodec.writeTopology;
 
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.ShardRecoveryState;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardRecoveryState;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.ShardState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

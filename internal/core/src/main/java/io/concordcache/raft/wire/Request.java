@@ -1,9 +1,9 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.Collections;
 import java.util.List;

@@ -9,10 +9,10 @@ import static io.concordcache.raft.wire.FieldCodec.writeList;
 import static io.concordcache.raft.wire.FieldCodec.writeMember;
 import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.admin.ShardChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

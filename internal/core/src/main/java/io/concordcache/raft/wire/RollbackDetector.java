@@ -1,6 +1,6 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 

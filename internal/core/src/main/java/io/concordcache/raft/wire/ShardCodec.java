@@ -1,16 +1,16 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

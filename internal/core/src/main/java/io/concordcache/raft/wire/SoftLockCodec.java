@@ -1,10 +1,10 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.SoftLockCommand;
-import io.concordcache.raft.core.WriteCheck;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.WriteCheck;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Role;
-import io.concordcache.raft.store.CertificateValidity;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.metrics.CertificateValidity;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import java.util.Set;
 import java.util.stream.Collectors;
 

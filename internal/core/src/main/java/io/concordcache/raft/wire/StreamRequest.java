@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
 import io.concordcache.raft.core.Needs;
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

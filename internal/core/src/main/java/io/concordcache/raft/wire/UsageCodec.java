@@ -1,8 +1,8 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.admin.MemberUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

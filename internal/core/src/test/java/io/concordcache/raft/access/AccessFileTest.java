@@ -4,7 +4,7 @@ import static io.concordcache.raft.access.GrantsTest.certified;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.value.Role;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;

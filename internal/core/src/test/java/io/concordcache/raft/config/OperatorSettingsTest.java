@@ -2,8 +2,8 @@ package io.concordcache.raft.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.store.definition.CacheProperty;
 import java.net.URI;
 import java.util.Map;
 import java.util.Properties;

@@ -3,8 +3,8 @@ package io.concordcache.raft.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import java.util.List;

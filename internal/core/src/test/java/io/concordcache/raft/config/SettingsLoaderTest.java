@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;

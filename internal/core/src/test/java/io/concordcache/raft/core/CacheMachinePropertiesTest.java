@@ -2,6 +2,15 @@ package io.concordcache.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.ByteArrayOutputStream;

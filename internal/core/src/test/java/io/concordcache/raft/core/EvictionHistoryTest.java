@@ -2,6 +2,13 @@ package io.concordcache.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package io.concordcache.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;

@@ -3,6 +3,14 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

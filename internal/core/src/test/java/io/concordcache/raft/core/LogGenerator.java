@@ -1,5 +1,21 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.Stamp;
+import io.concordcache.raft.core.value.WriteCheck;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -3,7 +3,16 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Outcome.Status;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Outcome.Status;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.WriteCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;

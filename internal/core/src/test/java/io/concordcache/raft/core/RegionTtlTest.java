@@ -3,6 +3,13 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.Stamp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeMap;

@@ -3,6 +3,12 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.LockId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

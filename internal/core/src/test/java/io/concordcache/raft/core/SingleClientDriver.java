@@ -1,5 +1,14 @@
 package io.concordcache.raft.core;
 
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

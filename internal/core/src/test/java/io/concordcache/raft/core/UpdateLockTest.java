@@ -3,6 +3,13 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,11 @@ package io.concordcache.raft.core;
 import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.PrefixLock;
+import io.concordcache.raft.core.value.Slot;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

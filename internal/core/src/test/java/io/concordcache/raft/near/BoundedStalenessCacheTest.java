@@ -2,13 +2,13 @@ package io.concordcache.raft.near;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.store.NearBounds;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.store.memory.NearBounds;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.concordcache.raft.near;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import org.junit.jupiter.api.Test;
 
 class DecodedValueTest {

@@ -2,7 +2,7 @@ package io.concordcache.raft.near;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;

@@ -2,10 +2,10 @@ package io.concordcache.raft.near;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
@@ -13,8 +13,8 @@ import io.concordcache.raft.history.Op;
 import io.concordcache.raft.history.Recorder;
 import io.concordcache.raft.history.Rules;
 import io.concordcache.raft.history.Verdict;
-import io.concordcache.raft.store.NearBounds;
-import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.store.memory.NearBounds;
+import io.concordcache.raft.store.memory.NearCachePool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

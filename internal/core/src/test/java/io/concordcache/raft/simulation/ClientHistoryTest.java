@@ -2,10 +2,10 @@ package io.concordcache.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.fuzz.Seeds;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Rules;

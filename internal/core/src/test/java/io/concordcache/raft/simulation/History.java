@@ -1,11 +1,11 @@
 package io.concordcache.raft.simulation;
 
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.ClientId;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.concordcache.raft.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.concordcache.raft.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.store.CertificateValidity;
-import io.concordcache.raft.store.CertificateValidity.Kind;
+import io.concordcache.raft.store.metrics.CertificateValidity;
+import io.concordcache.raft.store.metrics.CertificateValidity.Kind;
 import io.concordcache.raft.tls.CertificateMonitor.Watched;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.ByteBuffer;
 
 /** Encodes single commands for tests. */

@@ -3,12 +3,12 @@ package io.concordcache.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.FeatureLevel;
+import io.concordcache.raft.core.value.Mutation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -122,8 +122,8 @@ class FrozenFeatureLevelTest {
         "wire.ShardCodec$StepTag, 15",
         "wire.RecoveryCodec$Tag, 9",
         "core.Command$Returning, 2",
-        "core.Outcome$Status, 5",
-        "core.Topology$State, 4"
+        "core.value.Outcome$Status, 5",
+        "core.shard.Topology$State, 4"
     })
     void newTagsNeedTheNextLevel(String enumName, int frozen) throws ClassNotFoundException {
         List<Object> tags = constants(enumName);

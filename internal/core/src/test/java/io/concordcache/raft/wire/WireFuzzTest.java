@@ -2,17 +2,17 @@ package io.concordcache.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.LockId;
+import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.fuzz.Fuzz;
 import java.io.IOException;
 import java.nio.ByteBuffer;

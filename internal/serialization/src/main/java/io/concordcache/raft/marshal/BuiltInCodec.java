@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.Tag;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

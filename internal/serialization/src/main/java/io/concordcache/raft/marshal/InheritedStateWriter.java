@@ -1,5 +1,8 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.CheckedEncoding;
+import io.concordcache.raft.marshal.format.StreamMark;
+import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.ByteArrayInputStream;

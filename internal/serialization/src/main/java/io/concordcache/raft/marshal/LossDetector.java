@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.CheckedEncoding;
 import org.jspecify.annotations.Nullable;
 
 /** A marshaller that accepts some values although it cannot restore them, and can tell which. Internal to Concord. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.Tag;
 import java.util.function.Consumer;
 
 /** Gives the subpackages access to package-private methods of API types, so that these do not become API. */

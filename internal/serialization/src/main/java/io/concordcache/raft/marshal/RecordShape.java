@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.ModuleAccess;
 import io.concordcache.raft.marshal.inspect.ObjectShape;

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.Tag;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.ObjectInputFilter;

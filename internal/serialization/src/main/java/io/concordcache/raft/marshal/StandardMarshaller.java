@@ -1,5 +1,8 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.format.CheckedEncoding;
+import io.concordcache.raft.marshal.format.StreamMark;
+import io.concordcache.raft.marshal.format.Tag;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.concordcache.raft.marshal.format.Tag;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 

@@ -7,6 +7,7 @@ import io.concordcache.raft.marshal.Samples.Colour;
 import io.concordcache.raft.marshal.Samples.Pair;
 import io.concordcache.raft.marshal.Samples.Point;
 import io.concordcache.raft.marshal.Samples.Strict;
+import io.concordcache.raft.marshal.format.Tag;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.marshal.Samples.Colour;
 import io.concordcache.raft.marshal.Samples.Pair;
 import io.concordcache.raft.marshal.Samples.Point;
+import io.concordcache.raft.marshal.format.Tag;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;

@@ -13,6 +13,7 @@ import io.concordcache.raft.marshal.Samples.Ignored;
 import io.concordcache.raft.marshal.Samples.Order;
 import io.concordcache.raft.marshal.Samples.Point;
 import io.concordcache.raft.marshal.Samples.StandIn;
+import io.concordcache.raft.marshal.format.Tag;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

@@ -1,18 +1,18 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.access.AuditLog;
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Topology;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.admin.ShardChange;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.StreamRequest;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.membership.FeatureLevelPolicy;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StoreException;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.NotSentException;
 import io.concordcache.raft.link.ResponseMapper;
@@ -18,10 +18,7 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberDiagnostics;
-import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -29,6 +26,9 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.admin.ConcordRelease;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberUsage;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.PeerRequest;

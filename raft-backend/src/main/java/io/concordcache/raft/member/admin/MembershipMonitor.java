@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.identity.ClusterIdGuard;

@@ -1,19 +1,19 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
+import io.concordcache.raft.store.admin.ConcordRelease;
+import io.concordcache.raft.store.admin.MemberUsage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.store.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
 import java.util.concurrent.TimeUnit;
 
 /** Detects a cluster that keeps exactly two voters, which fails more often than one. Times are nanoseconds of one monotonic clock. Thread-safe. */

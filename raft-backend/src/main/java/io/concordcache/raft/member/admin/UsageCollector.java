@@ -3,7 +3,7 @@ package io.concordcache.raft.member.admin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberUsage;
+import io.concordcache.raft.store.admin.MemberUsage;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StatusRequest;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.history;
 
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.HeapLayout;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.wire.ChangeCursor;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.history;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.wire.ChangeCursor;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.history;
 
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Subscriptions;

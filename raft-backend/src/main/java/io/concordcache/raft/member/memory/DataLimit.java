@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Footprint;
+import io.concordcache.raft.core.value.FeatureLevel;
 import java.util.Locale;
 
 /**

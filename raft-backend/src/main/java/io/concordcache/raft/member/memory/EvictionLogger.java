@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.access.LogEscaper;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.evict.EvictionCause;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

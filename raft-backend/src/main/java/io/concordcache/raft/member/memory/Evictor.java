@@ -1,14 +1,14 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.evict.EvictionPlanner;
 import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.memory.DataBounds;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StatusRequest;
 import java.time.Duration;

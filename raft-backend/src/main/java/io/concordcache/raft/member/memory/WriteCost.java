@@ -1,20 +1,20 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.List;
 

@@ -1,19 +1,19 @@
 package io.concordcache.raft.member.read;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.evict.EvictionPlanner.ReadRecorder;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.LeaseClock;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

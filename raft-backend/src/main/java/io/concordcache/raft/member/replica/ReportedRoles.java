@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.replica;
 
-import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

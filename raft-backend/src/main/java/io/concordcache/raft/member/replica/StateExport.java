@@ -2,8 +2,8 @@ package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;

@@ -2,13 +2,13 @@ package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
-import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.member.history.LocalListeners;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreInstruments;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.store.admin.ShardChange;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.concordcache.raft.member.replica;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordcache.raft.ratis.storage.StartupChecks;
-import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.memory.JvmHeap;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.store.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StatusRequest;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Subscriptions;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;

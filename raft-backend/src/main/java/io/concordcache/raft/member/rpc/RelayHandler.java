@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.Member;

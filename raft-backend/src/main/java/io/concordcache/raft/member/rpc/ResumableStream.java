@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.history.ChangeHistory;
 import io.concordcache.raft.ratis.link.StreamSink;

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.admin.ShardChange;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

@@ -1,15 +1,15 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;

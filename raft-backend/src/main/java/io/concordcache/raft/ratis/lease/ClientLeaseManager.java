@@ -1,13 +1,13 @@
 package io.concordcache.raft.ratis.lease;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.Invalidation;
@@ -15,8 +15,8 @@ import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.store.BufferPool;
-import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.memory.JvmHeap;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

@@ -39,7 +39,7 @@ public final class ReadLeaseManager {
         /** Appends a command to the log; completes when it is applied here. */
         CompletableFuture<?> submit(Command command);
 
-        /** Returns the time of the {@link io.concordcache.raft.store.LeaseClock}. */
+        /** Returns the time of the {@link io.concordcache.raft.store.concurrent.LeaseClock}. */
         long nanos();
     }
 

@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.Link;
-import io.concordcache.raft.store.LimitedExecutor;
+import io.concordcache.raft.store.concurrent.LimitedExecutor;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamRequest;

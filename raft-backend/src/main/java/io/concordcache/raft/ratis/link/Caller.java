@@ -4,7 +4,7 @@ import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

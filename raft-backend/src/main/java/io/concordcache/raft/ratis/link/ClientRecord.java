@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.store.MemberDiagnostics;
+import io.concordcache.raft.store.admin.MemberDiagnostics;
 import io.concordcache.raft.wire.StatusRequest;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

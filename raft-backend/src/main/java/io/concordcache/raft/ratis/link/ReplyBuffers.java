@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.BufferPool;
-import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.memory.JvmHeap;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.wire.Request;

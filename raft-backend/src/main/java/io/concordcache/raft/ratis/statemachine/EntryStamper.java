@@ -5,7 +5,7 @@ import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Forecast;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;

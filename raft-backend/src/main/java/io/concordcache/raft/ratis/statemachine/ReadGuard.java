@@ -1,13 +1,13 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.StampedLock;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.value.Applied;
 
 /** Receives the state machine's events, on the apply thread or a Ratis thread. Must not block. */
 public interface StateMachineListener {

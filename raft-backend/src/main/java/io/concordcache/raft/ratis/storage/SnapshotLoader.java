@@ -1,10 +1,10 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.core.CacheMachine;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Footprint;
-import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.memory.JvmHeap;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.storage;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.link.MemberChannels;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;

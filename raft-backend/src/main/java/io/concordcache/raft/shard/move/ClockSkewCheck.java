@@ -1,7 +1,7 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.SlotWriteTimes;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.SlotWriteTimes;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,12 +2,12 @@ package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.shard.plan.ClusterView;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
 import org.jspecify.annotations.Nullable;

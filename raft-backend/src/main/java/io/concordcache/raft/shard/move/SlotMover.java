@@ -1,14 +1,14 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.store.StoreException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.RecoveryStep;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

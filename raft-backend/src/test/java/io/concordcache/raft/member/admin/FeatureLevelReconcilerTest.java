@@ -3,10 +3,10 @@ package io.concordcache.raft.member.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.ConcordRelease;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;

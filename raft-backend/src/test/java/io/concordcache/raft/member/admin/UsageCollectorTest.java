@@ -3,8 +3,8 @@ package io.concordcache.raft.member.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.ReadCounts;
+import io.concordcache.raft.store.admin.MemberUsage;
 import io.concordcache.raft.wire.Response;
 import java.util.List;
 import java.util.Map;

@@ -2,16 +2,16 @@ package io.concordcache.raft.member.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.HeapLayout;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Response;

@@ -3,9 +3,9 @@ package io.concordcache.raft.member.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.HeapLayout;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.ChangeCursor;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.member.admin.QuorumRecovery;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisLauncher;

@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.link.Handshake;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
@@ -12,8 +12,8 @@ import io.concordcache.raft.link.ResponseStream;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;

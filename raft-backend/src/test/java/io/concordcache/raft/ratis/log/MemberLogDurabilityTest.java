@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import java.io.Closeable;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

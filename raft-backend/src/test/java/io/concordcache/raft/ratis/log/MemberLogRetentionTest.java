@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

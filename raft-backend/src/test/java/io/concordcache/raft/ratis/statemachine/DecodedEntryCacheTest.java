@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.memory.MemoryLimit;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 

@@ -2,16 +2,16 @@ package io.concordcache.raft.ratis.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheMachine;
-import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.ClientId;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.DurableSettings;
 import io.concordcache.raft.store.MemoryBudget;

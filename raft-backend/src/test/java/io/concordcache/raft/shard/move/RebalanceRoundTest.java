@@ -2,15 +2,15 @@ package io.concordcache.raft.shard.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

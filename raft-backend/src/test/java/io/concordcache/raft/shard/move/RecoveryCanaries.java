@@ -1,9 +1,9 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import java.util.List;
 
 /** Breaks rules of the recovery by changing the states that a coordinator reads. */

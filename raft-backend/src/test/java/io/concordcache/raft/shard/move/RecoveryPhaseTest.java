@@ -2,14 +2,14 @@ package io.concordcache.raft.shard.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.shard.plan.ClusterView;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.ArrayList;
 import java.util.List;

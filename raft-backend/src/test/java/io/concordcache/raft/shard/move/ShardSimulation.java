@@ -1,11 +1,11 @@
 package io.concordcache.raft.shard.move;
 
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.plan.SlotPlacement;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,15 +1,15 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

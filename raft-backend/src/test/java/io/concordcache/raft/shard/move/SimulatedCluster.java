@@ -1,16 +1,16 @@
 package io.concordcache.raft.shard.move;
 
-import io.concordcache.raft.core.Applied;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Applied;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

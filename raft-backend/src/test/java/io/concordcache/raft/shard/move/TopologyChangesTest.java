@@ -3,7 +3,7 @@ package io.concordcache.raft.shard.move;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -2,7 +2,7 @@ package com.example.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.Marshaller;
 
 /** A module written for 0.4.0 that uses types of both the core and serialization. */

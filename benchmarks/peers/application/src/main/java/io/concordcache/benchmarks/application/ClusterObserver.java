@@ -7,8 +7,8 @@ import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterStatus;
-import io.concordcache.raft.store.LeasedClients;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.metrics.LeasedClients;
 import java.util.List;
 
 /** Asks the leader of a column's cluster. The last server leads in every run, because the leader's place changes the figures. */

@@ -1,12 +1,12 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.core.Amendment;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.ShardRegistry;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Amendment;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

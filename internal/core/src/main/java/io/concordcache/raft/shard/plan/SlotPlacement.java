@@ -1,7 +1,7 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.SlotArrival;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.SlotArrival;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.ArrayDeque;
 import java.util.Deque;

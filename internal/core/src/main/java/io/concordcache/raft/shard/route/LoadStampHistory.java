@@ -1,6 +1,6 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Arrays;
 import java.util.List;

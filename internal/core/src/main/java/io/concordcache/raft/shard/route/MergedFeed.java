@@ -1,11 +1,11 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotArrival;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotArrival;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.OutcomeUnknownException;

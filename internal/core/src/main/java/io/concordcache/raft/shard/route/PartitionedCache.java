@@ -1,8 +1,8 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.memory.NearBounds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.adapter.Answers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

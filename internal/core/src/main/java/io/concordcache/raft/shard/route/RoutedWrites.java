@@ -1,13 +1,13 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.LoadCommand;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.ShardGroup;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardGroup;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;

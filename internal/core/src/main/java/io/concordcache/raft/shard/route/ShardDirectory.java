@@ -1,14 +1,14 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.ShardIdentity;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.log.DaemonThreads;
-import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.LimitedExecutor;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.adapter.Answers;
+import io.concordcache.raft.store.concurrent.LimitedExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

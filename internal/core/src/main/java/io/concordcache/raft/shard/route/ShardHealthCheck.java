@@ -1,9 +1,9 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
 import io.concordcache.raft.shard.plan.SlotPlacement;
 import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardHealth.Status;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.shard.route;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.shard.Partition;
+import io.concordcache.raft.core.shard.ShardState;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;

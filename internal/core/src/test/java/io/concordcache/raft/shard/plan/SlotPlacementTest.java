@@ -2,9 +2,9 @@ package io.concordcache.raft.shard.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.SlotSet;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.shard.SlotSet;
+import io.concordcache.raft.core.shard.Topology;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,8 +2,8 @@ package io.concordcache.raft.shard.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Change;
 import io.concordcache.raft.store.ChangeListener;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,12 +1,12 @@
 package io.concordcache.raft.marshal.compress;
 
-import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.format.CheckedEncoding;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

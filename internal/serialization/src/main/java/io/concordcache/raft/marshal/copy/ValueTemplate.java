@@ -4,7 +4,7 @@ import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
-import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.format.Tag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

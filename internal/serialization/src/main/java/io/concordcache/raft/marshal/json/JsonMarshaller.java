@@ -1,7 +1,6 @@
 package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.marshal.BuiltInCodec;
-import io.concordcache.raft.marshal.CheckedEncoding;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.LossDetector;
@@ -10,9 +9,10 @@ import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.StringCodec;
-import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.format.CheckedEncoding;
+import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.IOException;
 import java.io.Serializable;

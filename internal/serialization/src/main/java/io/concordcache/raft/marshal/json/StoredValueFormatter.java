@@ -3,7 +3,7 @@ package io.concordcache.raft.marshal.json;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.StringCodec;
-import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.format.Tag;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

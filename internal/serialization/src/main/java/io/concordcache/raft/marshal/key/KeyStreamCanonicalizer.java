@@ -6,7 +6,7 @@ import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.DepthLimit;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.MarshalException;
-import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.key.StreamCollections.Content;
 import io.concordcache.raft.marshal.key.StreamCollections.Kind;
 import io.concordcache.raft.marshal.key.StreamElements.Block;

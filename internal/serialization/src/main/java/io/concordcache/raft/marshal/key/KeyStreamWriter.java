@@ -1,7 +1,7 @@
 package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.EncodingWriter;
-import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.key.StreamCollections.Kind;
 import io.concordcache.raft.marshal.key.StreamElements.Block;
 import io.concordcache.raft.marshal.key.StreamElements.ClassDescriptor;

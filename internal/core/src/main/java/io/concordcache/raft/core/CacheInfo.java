@@ -1,8 +1,0 @@
-package io.concordcache.raft.core;
-
-/**
- * The id and definition of an existing cache.
- *
- * @param id its creation timestamp, so a destroyed and recreated cache has a new id
- */
-public record CacheInfo(long id, CacheDefinition definition) {}
