@@ -5,14 +5,12 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.concordcache.raft.ClassCycles;
 
 /** Enforces the module's dependency rules. */
 @AnalyzeClasses(packages = "io.concordcache.hibernate", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -150,25 +148,6 @@ class ArchitectureTest {
             slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule NO_CLASS_CYCLES =
-            slices().assignedFrom(new TopLevelClasses()).should().beFreeOfCycles();
-
-    /** Treats each top-level class, with its nested classes, as one slice. */
-    private static final class TopLevelClasses implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            JavaClass outermost = type.getBaseComponentType();
-            while (outermost.getEnclosingClass().isPresent()) {
-                outermost = outermost.getEnclosingClass().get();
-            }
-            return outermost.getPackageName().startsWith(ROOT)
-                    ? SliceIdentifier.of(outermost.getName())
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "top-level classes";
-        }
-    }
+    static final ArchRule NO_CYCLES_OF_CLASSES =
+            ClassCycles.in("io.concordcache.hibernate").areForbidden();
 }

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.ControlCommand;
@@ -145,7 +146,7 @@ class RegionConfigurationTest {
     void aServersSettingsMatchRegionsButNotTimestamps() {
         ConcordSettings server = settings("caches.default.max-entries=5&caches.countries.max-entries=6");
         assertThat(List.of("hibernate:countries", QUERIES, TIMESTAMPS))
-                .map(name -> CacheResolver.specifiedBy(CacheResolver.Source.SERVER, server, name)
+                .map(name -> CacheResolver.specifiedBy(DefinitionSource.SERVER, server, name)
                         .maxEntries())
                 .containsExactly(6L, 5L, CacheDefinition.UNBOUNDED);
     }

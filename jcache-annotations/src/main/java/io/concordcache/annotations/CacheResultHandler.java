@@ -147,7 +147,7 @@ final class CacheResultHandler<A extends Annotation> {
     }
 
     /** The computation for one cache miss or refresh. */
-    private final class Computation implements SingleFlight.Loader {
+    private final class Computation implements Loader {
         private final CallContext<A> call;
         private final Cache<GeneratedCacheKey, Object> cache;
         private final @Nullable Cache<GeneratedCacheKey, Throwable> exceptions;

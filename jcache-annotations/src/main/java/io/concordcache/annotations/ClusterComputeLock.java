@@ -18,15 +18,15 @@ import org.slf4j.LoggerFactory;
 
 /** The lock of {@link ComputeOnce.Scope#CLUSTER}: an expiring entry in a second cache, which any provider can hold. */
 final class ClusterComputeLock {
-    private static final Logger LOG = LoggerFactory.getLogger(SingleFlight.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterComputeLock.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private ClusterComputeLock() {}
 
     /** Returns the result that the holder of the lock has cached, or else computes it: under the lock, or without it after the deadline. */
-    static @Nullable Object compute(
-            Cache<?, ?> cache, GeneratedCacheKey key, ComputeOnce once, SingleFlight.Loader loader) throws Exception {
+    static @Nullable Object compute(Cache<?, ?> cache, GeneratedCacheKey key, ComputeOnce once, Loader loader)
+            throws Exception {
         Cache<GeneratedCacheKey, String> locks = unlessFull(() -> locks(cache, once.deadlineMillis()));
         if (locks == null) {
             return loader.compute();

@@ -30,7 +30,7 @@ final class MutinyResults {
         Class<?> resolved = Uni.createFrom().item(true).getClass();
         if (resolved.isInstance(Uni.createFrom().item(() -> true))
                 || !resolved.isInstance(Uni.createFrom().voidItem())) {
-            LoggerFactory.getLogger(CacheMethods.class)
+            LoggerFactory.getLogger(MutinyResults.class)
                     .warn(
                             "This version of Mutiny, or a UniInterceptor, hides whether a Uni already has its item. A method that returns one changes its cache only when it is subscribed to.");
             return Void.class;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** An annotated method together with its key generator, resolvers and meter. Thread-safe. */
 final class ResolvedMethod<A extends Annotation> {
-    private static final Logger LOG = LoggerFactory.getLogger(CacheMethods.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ResolvedMethod.class);
 
     final CacheMethod<A> method;
     final CacheResolver resolver;

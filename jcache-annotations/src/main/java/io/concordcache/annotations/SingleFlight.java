@@ -39,23 +39,6 @@ final class SingleFlight {
         private static final long serialVersionUID = 1;
     }
 
-    /** The lookup and computation of one call. */
-    interface Loader {
-        /** Returns the cached result, or null if there is none. Throws a cached exception. */
-        @Nullable
-        Object lookUp() throws Exception;
-
-        /** Runs the method and caches its result. */
-        @Nullable
-        Object compute() throws Exception;
-
-        /** Returns whether the uncached result of {@link #compute} is still current. May block. */
-        boolean isCurrent();
-
-        /** Returns whether {@link #compute} has begun. */
-        boolean hasBegun();
-    }
-
     /**
      * Runs one computation per key at a time; concurrent calls wait for it until the deadline. A computation that was
      * already in flight when a call arrived may have read data from before a removal, so its result or failure is used

@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.annotations", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -49,4 +50,10 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.smallrye..", "io.vertx..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache.annotations")
+            // a key may be an argument of another key
+            .except("", "MethodKey", "KeyTextEncoder")
+            .areForbidden();
 }

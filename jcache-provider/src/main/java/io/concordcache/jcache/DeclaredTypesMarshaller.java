@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import io.concordcache.raft.marshal.format.CheckedEncoding;
 import java.lang.reflect.Type;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class DeclaredTypesMarshaller implements Marshaller, LossDetector, ValueTe
 
     @Override
     public @Nullable ValueTemplate template(Object decoded) {
-        return ValueTemplate.of(delegate(), decoded);
+        return ValueTemplates.of(delegate(), decoded);
     }
 
     @Override

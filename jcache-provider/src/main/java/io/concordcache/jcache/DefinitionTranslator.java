@@ -3,9 +3,9 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.LegacyKeyResolver;
 import io.concordcache.raft.config.CacheResolver;
-import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.ExpiryRule;
@@ -44,7 +44,7 @@ final class DefinitionTranslator {
         if (configuration.keyMarshaller() == null) {
             LegacyKeyResolver.markCanonical(attributes);
         }
-        CacheDefinition ofSettings = CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName);
+        CacheDefinition ofSettings = CacheResolver.specifiedBy(DefinitionSource.APPLICATION, settings, cacheName);
         CacheDefinition definition = new CacheDefinition(
                 cacheName,
                 expiry.rule(),
@@ -58,7 +58,7 @@ final class DefinitionTranslator {
                 case TIME_TO_LIVE -> expiresByCode;
             };
             definition = isByCode
-                    ? Source.CODE.mark(property, definition)
+                    ? DefinitionSource.CODE.mark(property, definition)
                     : property.withOrigin(definition, property.origin(ofSettings));
         }
         // Adds the partitioning; the other values already have the higher precedence.
@@ -69,7 +69,8 @@ final class DefinitionTranslator {
     /** For a cache that is opened without a configuration. */
     static DefinitionRequest request(String cacheName, ConcordSettings settings) {
         return new DefinitionRequest(
-                CacheResolver.requestedBy(settings, CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName)),
+                CacheResolver.requestedBy(
+                        settings, CacheResolver.specifiedBy(DefinitionSource.APPLICATION, settings, cacheName)),
                 false);
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.marshal.MarshalInternals;
+import io.concordcache.raft.marshal.HibernateCacheClasses;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,7 @@ final class HibernateJCacheDetector {
         if (!isHibernate) {
             remaining.decrementAndGet();
         } else if (remaining.getAndSet(0) > 0) {
-            LoggerFactory.getLogger(HibernateJCacheDetector.class).warn(MarshalInternals.HIBERNATE_JCACHE_ADVICE);
+            LoggerFactory.getLogger(HibernateJCacheDetector.class).warn(HibernateCacheClasses.HIBERNATE_JCACHE_ADVICE);
         }
     }
 }

@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.jcache", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -45,4 +46,25 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.concordcache.raft..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache.jcache")
+            // JSR-107 makes provider, manager and cache refer to each other, and these are their parts
+            .except(
+                    "",
+                    "ConcordCache",
+                    "ConcordCacheManager",
+                    "ConcordCachingProvider",
+                    "AnnotationSupport",
+                    "AsyncOperations",
+                    "CacheComponents",
+                    "CacheCreator",
+                    "CacheHandle",
+                    "CacheInstanceFactory",
+                    "DeferredInvalidations",
+                    "DefinitionPoller",
+                    "EntryIterator",
+                    "ExplicitLoads",
+                    "MarshallerSelector")
+            .areForbidden();
 }

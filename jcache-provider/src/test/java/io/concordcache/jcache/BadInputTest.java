@@ -464,7 +464,7 @@ class BadInputTest {
         cache(at)
                 .registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(
                         new SingletonFactory<>(heard), null, false, false));
-        Logger logger = Logger.getLogger("io.concordcache.jcache.event.EventDispatcher");
+        Logger logger = Logger.getLogger("io.concordcache.jcache.event");
         Log log = new Log();
         logger.addHandler(log);
         try {

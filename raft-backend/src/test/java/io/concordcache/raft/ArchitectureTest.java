@@ -18,11 +18,8 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -37,7 +34,7 @@ import java.util.stream.Stream;
 
 /** The packages of the modules serialization, core, client and raft-backend, and the dependencies that each may have. */
 @AnalyzeClasses(
-        packages = "io.concordcache.raft",
+        packages = {"io.concordcache.raft", "io.concordcache.spi"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 @ArchTag("slow")
 class ArchitectureTest {
@@ -340,46 +337,47 @@ class ArchitectureTest {
     static final ArchRule NO_CYCLES_OF_PACKAGES =
             slices().matching("io.concordcache.raft.(**)").should().beFreeOfCycles();
 
-    /** One slice per top-level class, in the packages that make up members and clients. */
-    private static final SliceAssignment CLASSES = new SliceAssignment() {
-        private static final Set<String> PACKAGES = Set.of(
-                "settings",
-                "commit",
-                "ratis",
-                "member",
-                "membership",
-                "client",
-                "link",
-                "near",
-                "evict",
-                "lease",
-                "tls",
-                "shard");
-
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            if (!type.getPackageName().startsWith(R)
-                    || !PACKAGES.contains(
-                            type.getPackageName().substring(R.length()).replaceFirst("\\..*", ""))
-                    || type.getPackageName().equals(R + "ratis.log")) {
-                return SliceIdentifier.ignore();
-            }
-            JavaClass outermost = type;
-            while (outermost.getEnclosingClass().isPresent()) {
-                outermost = outermost.getEnclosingClass().get();
-            }
-            return SliceIdentifier.of(outermost.getName());
-        }
-
-        @Override
-        public String getDescription() {
-            return "classes of members and clients";
-        }
-    };
-
     @ArchTest
-    static final ArchRule NO_CYCLES_OF_CLASSES =
-            slices().assignedFrom(CLASSES).should().beFreeOfCycles();
+    static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache")
+            // a command applies itself to the state, whose parts take commands as arguments
+            .except(
+                    "raft.core",
+                    "Command",
+                    "CacheData",
+                    "CacheReader",
+                    "CacheState",
+                    "ChunkedTransfer",
+                    "CommandReader",
+                    "EvictionHistory",
+                    "LoadHistory",
+                    "LogEntry",
+                    "Needs",
+                    "PartitionData",
+                    "PutFromLoadValidator",
+                    "ShardCommand",
+                    "ShardLedger",
+                    "ShardRecovery",
+                    "SoftLocks",
+                    "VersionFloors")
+            // a store hands out its instruments, which return the store API's subscriptions
+            .except(
+                    "raft.store",
+                    "CacheStore",
+                    "CacheUses",
+                    "InstrumentedStore",
+                    "Observers",
+                    "OutboxLeases",
+                    "RoleClears",
+                    "RoleUses",
+                    "SqlChangeSources",
+                    "StoreInstruments")
+            // a stored form holds records and checks them with the filter, and both must recognize it
+            .except("raft.marshal", "StoredForm", "ClassFilter", "RecordShape")
+            // the grammar of a serialization stream is recursive
+            .except("raft.marshal.key", "KeyStreamCanonicalizer", "KeyStreamWriter", "StreamCollections")
+            // a provider creates the access to its caches, which takes the marks that the provider has made
+            .except("spi", "ProviderSupport", "CacheAccess", "ReadMark")
+            .areForbidden();
 
     static final class NoTestJars implements ImportOption {
         @Override

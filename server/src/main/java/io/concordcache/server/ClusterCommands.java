@@ -217,7 +217,7 @@ final class ClusterCommands {
                 .map(status -> status.member().name())
                 .toList();
         if (!ids.contains(id)) {
-            throw new Main.NotFoundException("there is no member '" + id + "'; the members are " + ids);
+            throw new NotFoundException("there is no member '" + id + "'; the members are " + ids);
         }
     }
 }

@@ -103,7 +103,7 @@ final class ConnectionOptions {
     static CacheInfo cache(RoutingStore store, String name) {
         CacheInfo info = store.cache(name);
         if (info == null) {
-            throw new Main.NotFoundException("there is no cache '" + name + "'; " + missingCacheHint(store, name));
+            throw new NotFoundException("there is no cache '" + name + "'; " + missingCacheHint(store, name));
         }
         return info;
     }

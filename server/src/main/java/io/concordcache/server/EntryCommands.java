@@ -41,8 +41,8 @@ final class EntryCommands {
             return EntryText.key(cache.definition(), keyType, key);
         }
 
-        Main.NotFoundException notFound() {
-            return new Main.NotFoundException("there is no entry for key '" + key + "' in cache '" + cacheName + "'");
+        NotFoundException notFound() {
+            return new NotFoundException("there is no entry for key '" + key + "' in cache '" + cacheName + "'");
         }
     }
 

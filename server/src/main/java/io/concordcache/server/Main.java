@@ -48,10 +48,6 @@ public final class Main extends ClusterCommands.CommandGroup {
     /** A strong reference, because the JDK holds loggers weakly and would lose the level. */
     private static final Logger STORES = Logger.getLogger("io.concordcache");
 
-    static final int FAILED = 1;
-    static final int NOT_FOUND = 3;
-    static final int UNKNOWN = 4;
-
     private Main() {}
 
     /** Runs a command and exits with its exit code. */
@@ -157,15 +153,8 @@ public final class Main extends ClusterCommands.CommandGroup {
         boolean notFound = failure instanceof NotFoundException
                 || (failure instanceof RequestRejectedException rejected
                         && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE);
-        return notFound ? NOT_FOUND : failure instanceof OutcomeUnknownException ? UNKNOWN : FAILED;
-    }
-
-    /** Thrown if a cache, key, member or shard does not exist. */
-    static final class NotFoundException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        NotFoundException(String message) {
-            super(message);
-        }
+        return notFound
+                ? ExitCodes.NOT_FOUND
+                : failure instanceof OutcomeUnknownException ? ExitCodes.UNKNOWN : ExitCodes.FAILED;
     }
 }

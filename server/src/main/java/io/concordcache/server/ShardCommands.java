@@ -171,7 +171,7 @@ final class ShardCommands {
             ClusterView view = admin.view(Duration.ZERO);
             Topology.Shard shard = view.topology().shard(name);
             if (shard == null) {
-                throw new Main.NotFoundException("there is no shard '" + name + "'; the shards are "
+                throw new NotFoundException("there is no shard '" + name + "'; the shards are "
                         + view.topology().shards().stream()
                                 .map(Topology.Shard::name)
                                 .toList());

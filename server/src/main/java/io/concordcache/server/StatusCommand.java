@@ -81,7 +81,7 @@ final class StatusCommand extends SingleServerCommand {
         for (Report report : reports) {
             if (report.error != null) {
                 target.printError(report.error);
-                code = Main.FAILED;
+                code = ExitCodes.FAILED;
             }
         }
         return code;

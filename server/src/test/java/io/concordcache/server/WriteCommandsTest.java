@@ -303,9 +303,9 @@ class WriteCommandsTest {
     void aMissingCacheNamesTheHibernateRegionOfThatName() {
         create("hibernate:books");
 
-        assertThat(run("cache describe books")).isEqualTo(Main.NOT_FOUND);
+        assertThat(run("cache describe books")).isEqualTo(ExitCodes.NOT_FOUND);
         assertThat(err.toString()).contains("'hibernate:books'").doesNotContain("cache create");
-        assertThat(run("cache describe authors")).isEqualTo(Main.NOT_FOUND);
+        assertThat(run("cache describe authors")).isEqualTo(ExitCodes.NOT_FOUND);
         assertThat(err.toString()).contains("concord cache create authors");
     }
 

@@ -4,8 +4,8 @@ import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.jcache.ClearListeners;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.CacheResolver;
-import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.Expiry;
@@ -73,7 +73,7 @@ final class ReplacedJCaches implements ReplacedCaches {
 
     /** Leaves out the partitioning, which regions do not support. */
     private static CacheDefinition setBy(ConcordSettings settings, String region) {
-        CacheDefinition specified = CacheResolver.specifiedBy(Source.APPLICATION, settings, region);
+        CacheDefinition specified = CacheResolver.specifiedBy(DefinitionSource.APPLICATION, settings, region);
         CacheDefinition limits = CacheDefinition.named(region);
         for (CacheProperty property : CacheProperty.values()) {
             limits = property.copy(specified, limits);
@@ -96,7 +96,7 @@ final class ReplacedJCaches implements ReplacedCaches {
                                 cache.name(),
                                 cache.name());
             } else if (isSetByCode(property, cache)) {
-                limits = Source.APPLICATION.markByName(property, limits, "JCache configuration");
+                limits = DefinitionSource.APPLICATION.markByName(property, limits, "JCache configuration");
             }
         }
         return limits;
@@ -105,6 +105,7 @@ final class ReplacedJCaches implements ReplacedCaches {
     private static boolean isSetByCode(CacheProperty property, CacheDefinition cache) {
         String origin = property.origin(cache);
         return origin != null
-                && origin.startsWith(Objects.requireNonNull(property.origin(Source.CODE.mark(property, cache))));
+                && origin.startsWith(
+                        Objects.requireNonNull(property.origin(DefinitionSource.CODE.mark(property, cache))));
     }
 }

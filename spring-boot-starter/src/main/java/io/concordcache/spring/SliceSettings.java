@@ -1,6 +1,7 @@
 package io.concordcache.spring;
 
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.SettingsLoader;
 import java.util.Properties;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,7 @@ final class SliceSettings {
         ConcordSettings configured = properties.settings(
                 loader, change.andThen(found -> found.keySet().removeIf(key -> !concernsCaches(key.toString()))));
         return new ConcordSettings(
-                ConcordSettings.defaults().node(),
+                SettingsLoader.defaults().node(),
                 configured.caches(),
                 configured.serializationAllow(),
                 configured.serializationFilter(),

@@ -10,6 +10,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import org.springframework.beans.DirectFieldAccessor;
@@ -47,4 +48,31 @@ class ArchitectureTest {
                     "io.concordcache.raft.ratis..",
                     "io.concordcache.raft.wire..",
                     "org.apache.ratis..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache.spring")
+            // Spring orders, imports and finds configurations by their class literals
+            .except(
+                    "",
+                    "ConcordAutoConfiguration",
+                    "ConcordCachingAutoConfiguration",
+                    "Boot3Caches",
+                    "Boot4Caches",
+                    "ReplacedProviderCheck",
+                    "SharedStores")
+            // a cache consults the running invocation and transaction, which call back into the invocation's caches
+            .except(
+                    "cache",
+                    "SpringCache",
+                    "AsyncLoadCoordinator",
+                    "ErrorPolicy",
+                    "InvocationCacheView",
+                    "InvocationScope",
+                    "OffloadedLookup",
+                    "SpringTransactions",
+                    "SynchronizedLoad",
+                    "TransactionTracker")
+            // the public event names its source
+            .except("session", "ConcordSessionRepository", "SessionEventGapEvent")
+            .areForbidden();
 }

@@ -45,9 +45,9 @@ final class BulkRoutes {
     }
 
     private static List<Bytes> keys(JsonObject body, CacheInfo cache) {
-        EntryText.KeyType type = EntryRoutes.keyType(Json.optionalString(body, KEY_TYPE));
+        EntryText.KeyType type = EntryRoutes.keyType(JsonBody.optionalString(body, KEY_TYPE));
         List<Bytes> keys = new ArrayList<>();
-        for (JsonElement each : Json.list(body, KEYS, MAX_KEYS)) {
+        for (JsonElement each : JsonBody.list(body, KEYS, MAX_KEYS)) {
             if (!each.isJsonPrimitive() || !each.getAsJsonPrimitive().isString()) {
                 throw ProblemException.badRequest("a key must be a string");
             }
@@ -57,7 +57,7 @@ final class BulkRoutes {
     }
 
     private AdminResponse get(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
+        JsonObject body = JsonBody.parseObject(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         ReadLevel level = EntryRoutes.level(request.query("level"));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         List<Bytes> keys = keys(body, cache);
@@ -82,26 +82,27 @@ final class BulkRoutes {
     }
 
     private AdminResponse put(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of(ENTRIES, KEY_TYPE));
-        EntryText.KeyType type = EntryRoutes.keyType(Json.optionalString(body, KEY_TYPE));
+        JsonObject body = JsonBody.parseObject(request.jsonBody(), Set.of(ENTRIES, KEY_TYPE));
+        EntryText.KeyType type = EntryRoutes.keyType(JsonBody.optionalString(body, KEY_TYPE));
         CacheInfo info = CacheRoutes.existing(store, request.path("cache"));
         long cache = info.id();
         List<Command.Write> writes = new ArrayList<>();
-        for (JsonElement each : Json.list(body, ENTRIES, MAX_KEYS)) {
+        for (JsonElement each : JsonBody.list(body, ENTRIES, MAX_KEYS)) {
             if (!each.isJsonObject()) {
                 throw ProblemException.badRequest("an entry must be an object with key and value");
             }
-            JsonObject entry = Json.requireKnownFields(each.getAsJsonObject(), Set.of("key", "value", "ttl"));
+            JsonObject entry = JsonBody.requireKnownFields(each.getAsJsonObject(), Set.of("key", "value", "ttl"));
             JsonElement value = entry.get("value");
             if (value == null) {
                 throw ProblemException.badRequest("the field 'value' is missing");
             }
             writes.add(new Command.Write(
                     cache,
-                    EntryText.key(info.definition(), type, Json.string(entry, "key")),
+                    EntryText.key(info.definition(), type, JsonBody.string(entry, "key")),
                     Condition.ANY,
                     new Mutation.Put(
-                            EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optionalString(entry, "ttl")))));
+                            EntryRoutes.value(value, info),
+                            EntryRoutes.expiry(JsonBody.optionalString(entry, "ttl")))));
         }
         List<String> versions = execute(info, writes).stream()
                 .map(outcome -> String.valueOf(outcome.afterVersion()))
@@ -110,7 +111,7 @@ final class BulkRoutes {
     }
 
     private AdminResponse delete(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
+        JsonObject body = JsonBody.parseObject(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
         List<Command.Write> writes = keys(body, cache).stream()
                 .map(key -> new Command.Write(cache.id(), key, Condition.PRESENT, Mutation.REMOVE))

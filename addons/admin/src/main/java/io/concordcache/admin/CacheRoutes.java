@@ -138,14 +138,14 @@ final class CacheRoutes {
     }
 
     private AdminResponse create(HttpRequest request) throws IOException {
-        JsonObject body =
-                Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl", "partitioned"));
-        Boolean partitioned = Json.bool(body, "partitioned");
-        String ttl = Json.optionalString(body, "ttl");
+        JsonObject body = JsonBody.parseObject(
+                request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl", "partitioned"));
+        Boolean partitioned = JsonBody.bool(body, "partitioned");
+        String ttl = JsonBody.optionalString(body, "ttl");
         CacheDefinition given = CacheText.definition(
-                Json.string(body, "name"),
-                Json.number(body, "maxEntries"),
-                Json.number(body, "maxBytes"),
+                JsonBody.string(body, "name"),
+                JsonBody.number(body, "maxEntries"),
+                JsonBody.number(body, "maxBytes"),
                 ttl == null ? null : CacheText.duration(ttl));
         request.note(given.name());
         request.caller().require(needs -> needs.role(Role.ADMIN, given.name()));

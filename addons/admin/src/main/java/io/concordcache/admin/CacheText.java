@@ -1,7 +1,7 @@
 package io.concordcache.admin;
 
 import io.concordcache.raft.config.CacheNames;
-import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.Expiry;
@@ -51,8 +51,8 @@ public final class CacheText {
         return source(timeToLive).mark(CacheProperty.TIME_TO_LIVE, definition);
     }
 
-    private static CacheResolver.Source source(@Nullable Object given) {
-        return given == null ? CacheResolver.Source.DEFAULT : CacheResolver.Source.COMMAND;
+    private static DefinitionSource source(@Nullable Object given) {
+        return given == null ? DefinitionSource.DEFAULT : DefinitionSource.COMMAND;
     }
 
     /**

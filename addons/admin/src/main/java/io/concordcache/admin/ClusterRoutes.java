@@ -270,7 +270,8 @@ final class ClusterRoutes {
     }
 
     private AdminResponse add(HttpRequest request) throws IOException {
-        Member member = Member.parse(Json.string(Json.object(request.jsonBody(), Set.of("member")), "member"));
+        Member member =
+                Member.parse(JsonBody.string(JsonBody.parseObject(request.jsonBody(), Set.of("member")), "member"));
         request.note(member.toString());
         store.admin().addMember(member);
         return AdminResponse.json(201, Json.object("id", member.id(), "address", member.address()));
@@ -282,21 +283,21 @@ final class ClusterRoutes {
     }
 
     private AdminResponse transfer(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of("member"));
-        String to = Json.optionalString(body, "member");
+        JsonObject body = JsonBody.parseObject(request.jsonBody(), Set.of("member"));
+        String to = JsonBody.optionalString(body, "member");
         request.note(to);
         store.admin().transferLeadership(to == null ? null : member(to));
         return AdminResponse.json(Json.object("leader", store.admin().status().leaderName()));
     }
 
     private AdminResponse recover(HttpRequest request) throws IOException {
-        var unused = Json.object(request.jsonBody(), Set.of());
+        var unused = JsonBody.parseObject(request.jsonBody(), Set.of());
         store.admin().recover();
         return AdminResponse.json(Json.object("leader", store.admin().status().leaderName()));
     }
 
     private AdminResponse finalizeUpgrade(HttpRequest request) throws IOException {
-        var unused = Json.object(request.jsonBody(), Set.of());
+        var unused = JsonBody.parseObject(request.jsonBody(), Set.of());
         store.admin().finalizeUpgrade();
         return AdminResponse.json(Json.object("featureLevel", FeatureLevel.LATEST));
     }

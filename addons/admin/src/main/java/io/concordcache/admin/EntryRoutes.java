@@ -203,7 +203,7 @@ final class EntryRoutes {
                 yield Bytes.wrap(body);
             }
             case "text/plain" -> {
-                String text = Json.utf8(body);
+                String text = JsonBody.utf8(body);
                 yield EntryText.value(
                         type == null
                                 ? DeclaredValueType.parse(cache.definition(), text, text)
@@ -211,9 +211,9 @@ final class EntryRoutes {
             }
             case AdminResponse.JSON ->
                 type == null
-                        ? value(Json.parse(body), cache)
+                        ? value(JsonBody.parse(body), cache)
                         : EntryText.value(
-                                DeclaredValueType.parseAs(cache.definition(), type, textOf(Json.parse(body))));
+                                DeclaredValueType.parseAs(cache.definition(), type, textOf(JsonBody.parse(body))));
             default ->
                 throw ProblemException.of(
                         415,
@@ -228,7 +228,7 @@ final class EntryRoutes {
      */
     static Bytes value(JsonElement json, CacheInfo cache) {
         String text = textOf(json);
-        Object untyped = json.isJsonPrimitive() ? Json.toJavaValue(json.getAsJsonPrimitive()) : text;
+        Object untyped = json.isJsonPrimitive() ? JsonBody.toJavaValue(json.getAsJsonPrimitive()) : text;
         return EntryText.value(DeclaredValueType.parse(cache.definition(), text, untyped));
     }
 

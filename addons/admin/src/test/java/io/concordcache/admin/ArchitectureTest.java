@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.admin", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -52,4 +53,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =
             slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES =
+            ClassCycles.in("io.concordcache.admin").areForbidden();
 }

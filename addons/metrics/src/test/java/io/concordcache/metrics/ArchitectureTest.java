@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.metrics", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -27,4 +28,8 @@ class ArchitectureTest {
                     "io.micrometer..",
                     "org.jspecify..",
                     "java..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES =
+            ClassCycles.in("io.concordcache.metrics").areForbidden();
 }

@@ -176,7 +176,7 @@ public final class ConcordFeatureProvider extends EventProvider {
             if (value == null) {
                 return failed(
                         ErrorCode.TYPE_MISMATCH,
-                        "flag '" + key + "' is " + Flag.describe(found) + ", but was requested as another type",
+                        "flag '" + key + "' is " + FlagValues.describe(found) + ", but was requested as another type",
                         defaultValue);
             }
             String reason = stale ? STALE : resolved.reason().toString();
@@ -242,7 +242,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     public ProviderEvaluation<Integer> getIntegerEvaluation(
             String key, Integer defaultValue, @Nullable EvaluationContext context) {
         return evaluate(key, defaultValue, context, found -> {
-            Long whole = Flag.toLongExact(found);
+            Long whole = FlagValues.toLongExact(found);
             return whole != null && whole.intValue() == whole ? (Integer) whole.intValue() : null;
         });
     }
@@ -251,7 +251,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     @Override
     public ProviderEvaluation<Long> getLongEvaluation(
             String key, Long defaultValue, @Nullable EvaluationContext context) {
-        return evaluate(key, defaultValue, context, Flag::toLongExact);
+        return evaluate(key, defaultValue, context, FlagValues::toLongExact);
     }
 
     @Override

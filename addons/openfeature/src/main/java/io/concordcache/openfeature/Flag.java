@@ -5,10 +5,8 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import dev.openfeature.sdk.ImmutableMetadata;
-import dev.openfeature.sdk.ImmutableStructure;
 import dev.openfeature.sdk.Reason;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.ParseError;
@@ -68,7 +66,7 @@ record Flag(
             JsonElement json = GSON.fromJson(stripped, JsonElement.class);
             return json.isJsonObject() && json.getAsJsonObject().has("variants")
                     ? defined(key, json.getAsJsonObject())
-                    : plain(value(json));
+                    : plain(FlagValues.value(json));
         } catch (JsonParseException
                 | IllegalStateException
                 | ClassCastException
@@ -85,7 +83,7 @@ record Flag(
 
     private static Flag defined(String key, JsonObject json) {
         Map<String, Object> variants = new HashMap<>();
-        json.getAsJsonObject("variants").asMap().forEach((name, value) -> variants.put(name, value(value)));
+        json.getAsJsonObject("variants").asMap().forEach((name, value) -> variants.put(name, FlagValues.value(value)));
         JsonElement defaultVariant = json.get("defaultVariant");
         JsonElement targeting = json.get("targeting");
         boolean targets = targeting != null
@@ -102,7 +100,7 @@ record Flag(
     private static ImmutableMetadata metadata(JsonObject json) {
         var metadata = ImmutableMetadata.builder();
         json.asMap().forEach((name, element) -> {
-            Object value = value(element);
+            Object value = FlagValues.value(element);
             if (value instanceof Boolean is) {
                 metadata.addBoolean(name, is);
             } else if (value instanceof Number number) {
@@ -112,67 +110,6 @@ record Flag(
             }
         });
         return metadata.build();
-    }
-
-    /** Converts JSON to the value types of flags and contexts. */
-    static Object value(JsonElement json) {
-        if (json.isJsonPrimitive()) {
-            JsonPrimitive primitive = json.getAsJsonPrimitive();
-            return primitive.isBoolean()
-                    ? (Object) primitive.getAsBoolean()
-                    : primitive.isNumber() ? primitive.getAsBigDecimal() : primitive.getAsString();
-        }
-        return nested(json);
-    }
-
-    private static Value nested(JsonElement json) {
-        if (json.isJsonNull()) {
-            return new Value();
-        }
-        if (json.isJsonArray()) {
-            return new Value(
-                    json.getAsJsonArray().asList().stream().map(Flag::nested).toList());
-        }
-        if (json.isJsonObject()) {
-            Map<String, Value> fields = new HashMap<>();
-            json.getAsJsonObject().asMap().forEach((name, field) -> fields.put(name, nested(field)));
-            return new Value(new ImmutableStructure(fields));
-        }
-        Object plain = value(json);
-        if (plain instanceof Boolean is) {
-            return new Value(is);
-        }
-        if (plain instanceof Number number) {
-            Long whole = toLongExact(number);
-            return whole == null
-                    ? new Value(number.doubleValue())
-                    : whole.intValue() == whole ? new Value(whole.intValue()) : new Value(whole);
-        }
-        return new Value((String) plain);
-    }
-
-    /** Returns the value as a long if it is an integer that fits 64 bits; otherwise null. */
-    static @Nullable Long toLongExact(Object value) {
-        if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
-            return ((Number) value).longValue();
-        }
-        if (!(value instanceof Number)) {
-            return null;
-        }
-        try {
-            return new BigDecimal(value.toString()).longValueExact();
-        } catch (ArithmeticException | NumberFormatException e) {
-            return null;
-        }
-    }
-
-    /** Describes a value for error messages. */
-    static String describe(@Nullable Object value) {
-        return value instanceof Boolean
-                ? "a boolean"
-                : value instanceof Number
-                        ? "the number " + value
-                        : value instanceof String ? "a string" : "an object or a list";
     }
 
     Resolved resolve(Evaluation context) {

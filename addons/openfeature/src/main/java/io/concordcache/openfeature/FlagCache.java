@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * evaluated. Thread-safe.
  */
 final class FlagCache implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ConcordFeatureProvider.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.concordcache.openfeature.ConcordFeatureProvider");
     private static final long RETRY_MILLIS = 1_000;
 
     /** The events that a provider reports to the SDK. */

@@ -53,7 +53,7 @@ final class Targeting {
             return context -> null;
         }
         if (json.isJsonPrimitive()) {
-            Object constant = Flag.value(json);
+            Object constant = FlagValues.value(json);
             return context -> constant;
         }
         if (json.isJsonArray()) {
@@ -298,7 +298,7 @@ final class Targeting {
         long total = 0;
         for (int i = 0; i < weights.length; i++) {
             Object value = buckets.get(i).weight.evaluate(context);
-            Long weight = value == null ? null : Flag.toLongExact(value);
+            Long weight = value == null ? null : FlagValues.toLongExact(value);
             if (weight == null || weight > Integer.MAX_VALUE) {
                 return null;
             }

@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.openfeature", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -34,4 +35,8 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "org.slf4j",
                     "java..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES =
+            ClassCycles.in("io.concordcache.openfeature").areForbidden();
 }

@@ -42,7 +42,7 @@ class FlagdComparisonTest {
     }
 
     private static String evaluate(JsonObject recorded) {
-        Value attributes = (Value) Flag.value(recorded.get("context"));
+        Value attributes = (Value) FlagValues.value(recorded.get("context"));
         try {
             String variant = Targeting.parse("flag", recorded.get("targeting"))
                     .variant(new Evaluation(

@@ -29,9 +29,6 @@ public final class ConcordTracing implements Tracing {
     static final AttributeKey<Boolean> HIT = AttributeKey.booleanKey("concord.cache.hit");
     static final AttributeKey<Long> HITS = AttributeKey.longKey("concord.cache.hits");
     static final AttributeKey<Long> MISSES = AttributeKey.longKey("concord.cache.misses");
-    static final AttributeKey<Long> COMMANDS = AttributeKey.longKey("concord.commit.commands");
-    static final AttributeKey<Long> LOG_INDEX = AttributeKey.longKey("concord.log.index");
-
     private static final String CONCORD = "concord";
     private static final ContextKey<CurrentCall> CALLED = ContextKey.named("concord-call");
 
@@ -58,7 +55,7 @@ public final class ConcordTracing implements Tracing {
 
         @Override
         public void logged(long index) {
-            span().setAttribute(LOG_INDEX, index);
+            span().setAttribute(OpenSpan.LOG_INDEX, index);
         }
     }
 
@@ -102,7 +99,7 @@ public final class ConcordTracing implements Tracing {
     public Tracing.Step commit(List<Place> callers, int commands) {
         Context parent = ((ContextPlace) callers.get(0)).context;
         SpanBuilder builder =
-                span("concord.commit", SpanKind.INTERNAL).setParent(parent).setAttribute(COMMANDS, commands);
+                span("concord.commit", SpanKind.INTERNAL).setParent(parent).setAttribute(OpenSpan.COMMANDS, commands);
         SpanContext of = Span.fromContext(parent).getSpanContext();
         callers.stream()
                 .map(caller -> ((ContextPlace) caller).span().getSpanContext())

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A started span. */
 record OpenSpan(Span span, Context context) implements Tracing.Step {
+    static final AttributeKey<Long> COMMANDS = AttributeKey.longKey("concord.commit.commands");
+    static final AttributeKey<Long> LOG_INDEX = AttributeKey.longKey("concord.log.index");
     static final AttributeKey<String> STATUS = AttributeKey.stringKey("db.response.status_code");
     static final AttributeKey<String> ERROR_TYPE = AttributeKey.stringKey("error.type");
 
@@ -32,7 +34,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
 
     @Override
     public void appended(int commands, long index) {
-        span.setAttribute(ConcordTracing.COMMANDS, commands).setAttribute(ConcordTracing.LOG_INDEX, index);
+        span.setAttribute(COMMANDS, commands).setAttribute(LOG_INDEX, index);
     }
 
     @Override

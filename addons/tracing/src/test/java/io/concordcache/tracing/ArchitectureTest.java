@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.tracing", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -29,4 +30,8 @@ class ArchitectureTest {
                     "io.opentelemetry.context..",
                     "org.jspecify..",
                     "java..");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES =
+            ClassCycles.in("io.concordcache.tracing").areForbidden();
 }

@@ -121,10 +121,10 @@ class ClusterTracingIT {
         assertThat(request.getAttributes().get(ConcordTracing.SERVER_PORT)).isPositive();
         assertThat(appended.getKind()).isEqualTo(SpanKind.SERVER);
         assertThat(appended.getParentSpanContext().isRemote()).isTrue();
-        assertThat(appended.getAttributes().get(ConcordTracing.COMMANDS)).isEqualTo(1);
-        assertThat(appended.getAttributes().get(ConcordTracing.LOG_INDEX))
+        assertThat(appended.getAttributes().get(OpenSpan.COMMANDS)).isEqualTo(1);
+        assertThat(appended.getAttributes().get(OpenSpan.LOG_INDEX))
                 .isPositive()
-                .isEqualTo(commit.getAttributes().get(ConcordTracing.LOG_INDEX));
+                .isEqualTo(commit.getAttributes().get(OpenSpan.LOG_INDEX));
     }
 
     @Test

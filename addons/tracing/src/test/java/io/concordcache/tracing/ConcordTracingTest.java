@@ -85,8 +85,8 @@ class ConcordTracingTest {
         SpanData commit = recorded.one("concord.commit");
         assertThat(commit.getKind()).isEqualTo(SpanKind.INTERNAL);
         assertThat(commit.getParentSpanContext()).isEqualTo(put.getSpanContext());
-        assertThat(commit.getAttributes().get(ConcordTracing.COMMANDS)).isEqualTo(1);
-        assertThat(commit.getAttributes().get(ConcordTracing.LOG_INDEX)).isPositive();
+        assertThat(commit.getAttributes().get(OpenSpan.COMMANDS)).isEqualTo(1);
+        assertThat(commit.getAttributes().get(OpenSpan.LOG_INDEX)).isPositive();
         assertThat(recorded.spans()).hasSize(2);
         assertThat(recorded.spans().toString()).doesNotContain("a-key", "a-value");
     }
@@ -134,7 +134,7 @@ class ConcordTracingTest {
         await().untilAsserted(() -> {
             assertThat(recorded.named("cache.put")).hasSize(200);
             assertThat(recorded.named("concord.commit").stream()
-                            .mapToLong(commit -> commit.getAttributes().get(ConcordTracing.COMMANDS))
+                            .mapToLong(commit -> commit.getAttributes().get(OpenSpan.COMMANDS))
                             .sum())
                     .isEqualTo(200);
         });

@@ -5,6 +5,7 @@ import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -27,7 +28,7 @@ public final class ValueCopier {
         this.decoder = decoder;
         List<Object> rows = QueryCacheInternals.rows(value);
         columns = rows != null && rows.get(0) instanceof JdbcValuesMetadata ? rows.set(0, "") : null;
-        template = ValueTemplate.of(marshaller, value);
+        template = ValueTemplates.of(marshaller, value);
         restoreColumns(value);
     }
 

@@ -5,6 +5,7 @@ import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.store.CacheStore;
@@ -35,7 +36,7 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         String alias = CacheDefinition.nameOfRegion(name);
         CacheDefinition definition = CacheResolver.merge(
                 hibernate.definition(qualified, name, kind),
-                CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
+                CacheResolver.specifiedBy(DefinitionSource.APPLICATION, store, cacheName, alias));
         ReplacedCaches inherited = hibernate.inherited();
         if (inherited != null && !isTimestamps) {
             for (CacheDefinition limits : inherited.limitsOf(qualified)) {

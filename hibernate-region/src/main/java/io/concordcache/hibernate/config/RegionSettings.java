@@ -34,8 +34,8 @@ import static io.concordcache.hibernate.config.SettingNames.VERIFY;
 
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.commit.ReadDeadline;
-import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionSource;
 import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.core.value.CacheDefinition;
@@ -440,11 +440,11 @@ public record RegionSettings(
         for (CacheProperty property : CacheProperty.values()) {
             String key = isTimestamps ? null : keyOf(qualified, name, kind, property.key());
             if (key == null) {
-                definition = Source.DEFAULT.mark(property, definition);
+                definition = DefinitionSource.DEFAULT.mark(property, definition);
             } else if (key.equals(property.key()) || key.equals(kind.settingName() + "." + property.key())) {
-                definition = Source.HIBERNATE.mark(property, definition, PREFIX + key);
+                definition = DefinitionSource.HIBERNATE.mark(property, definition, PREFIX + key);
             } else {
-                definition = Source.HIBERNATE.markByName(property, definition, PREFIX + key);
+                definition = DefinitionSource.HIBERNATE.markByName(property, definition, PREFIX + key);
             }
         }
         return definition;

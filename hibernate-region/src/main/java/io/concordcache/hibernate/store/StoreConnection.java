@@ -138,8 +138,7 @@ public final class StoreConnection implements AutoCloseable {
         FilterMode filter = settings.filter();
         if (given != null) {
             AllowedClasses admitted = new AllowedClasses(filter == null ? FilterMode.DEFAULT : filter, List.of());
-            ConcordSettings ofStore =
-                    Objects.requireNonNullElseGet(settings.storeSettings(), ConcordSettings::defaults);
+            ConcordSettings ofStore = Objects.requireNonNullElseGet(settings.storeSettings(), SettingsLoader::defaults);
             return new StoreConnection(given, () -> {}, settings, ofStore, admitted);
         }
         try {

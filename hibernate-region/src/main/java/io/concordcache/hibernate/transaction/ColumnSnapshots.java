@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.IdentityHashMap;
@@ -42,7 +43,7 @@ public final class ColumnSnapshots {
         if (value instanceof Date date) {
             return date.clone();
         }
-        ValueTemplate template = ValueTemplate.of(marshaller, value);
+        ValueTemplate template = ValueTemplates.of(marshaller, value);
         Object copy = template == null ? null : template.instance();
         return copy != null ? copy : marshaller.unmarshal(marshaller.marshal(value));
     }

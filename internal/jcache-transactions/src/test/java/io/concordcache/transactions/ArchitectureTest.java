@@ -7,6 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.concordcache.raft.ClassCycles;
 
 @AnalyzeClasses(packages = "io.concordcache.transactions", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
@@ -24,4 +25,14 @@ class ArchitectureTest {
                     "io.concordcache.raft.marshal.key",
                     "io.concordcache.spi",
                     "io.concordcache.transactions");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache.transactions")
+            // a target chooses the access to its cache, and another provider's access reloads through a target
+            .except("", "CacheTarget", "CacheFailures", "KeyConversions", "Providers", "StandardAccess")
+            // a transaction holds its changes and loads, which move to or check another transaction
+            .except("", "CacheTransaction", "CacheChanges", "GuardedLoad")
+            // the coordinator keeps the stack of running calls, which begin and end their transactions through it
+            .except("", "TransactionCoordinator", "AnnotatedCall")
+            .areForbidden();
 }

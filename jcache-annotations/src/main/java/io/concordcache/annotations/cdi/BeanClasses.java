@@ -7,7 +7,7 @@ final class BeanClasses {
     private BeanClasses() {}
 
     static List<Class<?>> all() {
-        return hasJta()
+        return JtaPresence.hasJta()
                 ? List.of(
                         CacheInterceptor.class,
                         CacheMethodsBean.class,
@@ -16,14 +16,5 @@ final class BeanClasses {
                         RequiredCommitInterceptor.class,
                         NewCommitInterceptor.class)
                 : List.of(CacheInterceptor.class, CacheMethodsBean.class);
-    }
-
-    static boolean hasJta() {
-        try {
-            Class.forName("jakarta.transaction.Transactional", false, BeanClasses.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException e) {
-            return false;
-        }
     }
 }

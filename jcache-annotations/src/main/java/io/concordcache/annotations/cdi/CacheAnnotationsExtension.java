@@ -144,7 +144,7 @@ public class CacheAnnotationsExtension implements Extension {
     }
 
     void findTransactions(@Observes AfterDeploymentValidation event) {
-        if (BeanClasses.hasJta()) {
+        if (JtaPresence.hasJta()) {
             JtaTransactions.lookUpAtDeployment();
         }
     }

@@ -43,7 +43,7 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     @Discovery
     public void addTypes(ScannedClasses classes) {
         classes.add(CacheIntercepted.class.getName());
-        if (BeanClasses.hasJta()) {
+        if (JtaPresence.hasJta()) {
             classes.add("jakarta.transaction.Transactional"); // a binding must be indexed, also without a transaction
             // manager
         }

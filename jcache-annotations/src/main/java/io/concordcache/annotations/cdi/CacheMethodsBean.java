@@ -143,7 +143,7 @@ public class CacheMethodsBean {
             if (bean != null) {
                 return bean;
             }
-            return BeanClasses.hasJta() ? JtaTransactions.find(beans) : Transactions.NONE;
+            return JtaPresence.hasJta() ? JtaTransactions.find(beans) : Transactions.NONE;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.concordcache.annotations.key;
 
+import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -31,12 +32,12 @@ final class BeanShapes {
     /** The order is the same in every JVM, and part of the key format. */
     private static List<Field> fields(Class<?> type) {
         if (type.isRecord()) {
-            return ObjectShape.declaredFields(type);
+            return FieldLayout.declaredFields(type);
         }
         List<Field> fields = new ArrayList<>();
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             // A copy must not share the generated fields that tie an entity to its persistence context.
-            ObjectShape.declaredFields(each).stream()
+            FieldLayout.declaredFields(each).stream()
                     .filter(field -> !field.getName().startsWith("$$"))
                     .sorted(Comparator.comparing(Field::getName))
                     .forEach(fields::add);

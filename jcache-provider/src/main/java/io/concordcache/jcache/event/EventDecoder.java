@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Turns the changes of one cache into events. Not thread-safe. */
 final class EventDecoder<K, V> {
-    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventDecoder.class);
     /** Rate limit for log messages about unreadable changes. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

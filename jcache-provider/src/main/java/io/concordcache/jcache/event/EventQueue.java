@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * that has not been taken yet. Thread-safe; does not block.
  */
 public final class EventQueue {
-    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Item GAP = new Item(null);
 

@@ -78,7 +78,7 @@ public final class ListenerRegistration<K, V> {
         } catch (CacheUnavailableException e) {
             return false;
         } catch (Throwable e) {
-            LoggerFactory.getLogger(EventDispatcher.class)
+            LoggerFactory.getLogger(ListenerRegistration.class)
                     .warn(
                             "a listener of cache '{}' failed to handle a gap",
                             source.getName(),

@@ -26,6 +26,10 @@ public final class CacheBeans {
     private final Cleaner.Cleanable beans;
     private volatile Supplier<? extends CompleteConfiguration<?, ?>> configuration = MutableConfiguration::new;
 
+    /** A field, because the bean references it weakly. */
+    @SuppressWarnings("UnnecessaryLambda")
+    private final Supplier<CompleteConfiguration<?, ?>> beanSource = () -> configuration.get();
+
     public CacheBeans(URI manager, String cacheName) {
         JmxRegistration first = new JmxRegistration(server, name("CacheStatistics", manager, cacheName));
         JmxRegistration second = new JmxRegistration(server, name("CacheConfiguration", manager, cacheName));
@@ -73,14 +77,10 @@ public final class CacheBeans {
     public void setConfigurationRegistered(boolean on, Supplier<? extends CompleteConfiguration<?, ?>> current) {
         if (on) {
             configuration = current;
-            configurationBean.publish(new ConfigurationBean(this));
+            configurationBean.publish(new ConfigurationBean(beanSource));
         } else {
             configurationBean.withdraw();
         }
-    }
-
-    CompleteConfiguration<?, ?> configuration() {
-        return configuration.get();
     }
 
     /** Unregisters both beans when the cache closes. */

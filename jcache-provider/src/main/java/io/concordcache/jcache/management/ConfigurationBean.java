@@ -1,6 +1,7 @@
 package io.concordcache.jcache.management;
 
 import java.lang.ref.WeakReference;
+import java.util.function.Supplier;
 import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.management.CacheMXBean;
@@ -9,16 +10,17 @@ import javax.cache.management.CacheMXBean;
 final class ConfigurationBean implements CacheMXBean {
     private static final CompleteConfiguration<?, ?> NONE = new MutableConfiguration<>();
 
-    private final WeakReference<CacheBeans> cache;
+    private final WeakReference<Supplier<CompleteConfiguration<?, ?>>> source;
 
-    ConfigurationBean(CacheBeans cache) {
-        this.cache = new WeakReference<>(cache);
+    /** @param source must stay reachable for as long as the cache is */
+    ConfigurationBean(Supplier<CompleteConfiguration<?, ?>> source) {
+        this.source = new WeakReference<>(source);
     }
 
     /** Returns the current configuration, or an empty one if the cache was garbage collected. */
     private CompleteConfiguration<?, ?> now() {
-        CacheBeans known = cache.get();
-        return known == null ? NONE : known.configuration();
+        Supplier<CompleteConfiguration<?, ?>> known = source.get();
+        return known == null ? NONE : known.get();
     }
 
     @Override

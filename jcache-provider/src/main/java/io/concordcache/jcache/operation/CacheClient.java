@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Byte-level access to the store for one cache, with failures translated to JCache exceptions. Waits for key locks held
  * by others, up to the operation timeout.
  */
-public final class CacheClient {
+public final class CacheClient implements LegacyKeyResolver.Entries {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -405,12 +405,14 @@ public final class CacheClient {
     }
 
     /** Like {@link #getAll}, but returns only nulls if the client lacks read permission. */
-    List<@Nullable Entry> getAllIfAllowed(List<Bytes> keys) {
+    @Override
+    public List<@Nullable Entry> getAllIfAllowed(List<Bytes> keys) {
         return ifAllowed(() -> store.getAll(cacheId, keys, level), Collections.nCopies(keys.size(), null));
     }
 
     /** Visits all keys of a cache that may hold 0.1 encodings. Does nothing if the client lacks read permission. */
-    void forEachLegacyName(Consumer<Bytes> action) {
+    @Override
+    public void forEachLegacyName(Consumer<Bytes> action) {
         var unused = ifAllowed(
                 () -> {
                     CacheInfo info = store.cache(cacheName);
@@ -426,7 +428,8 @@ public final class CacheClient {
      * Evicts the entry if it has this version, without a JCache event. Does nothing if the client lacks write
      * permission.
      */
-    void evict(Bytes key, long version) {
+    @Override
+    public void evict(Bytes key, long version) {
         Command.Write evict = new Command.Write(cacheId, key, new Condition.VersionIs(version), Mutation.EVICT);
         var unused = ifAllowed(() -> requireCache(store.execute(evict)).held(), false);
     }

@@ -1,6 +1,5 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.raft.core.value.Bytes;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;

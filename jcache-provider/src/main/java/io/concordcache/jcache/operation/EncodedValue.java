@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param loss what a reader would miss; null if nothing, or if that was not checked
  */
 public record EncodedValue(
-        EntryCodec<?, ?> codec,
-        Object value,
-        Bytes bytes,
-        @Nullable String loss) {
+        Object codec, Object value, Bytes bytes, @Nullable String loss) {
     /** Returns the application's object, given that or its encoded value. */
     @SuppressWarnings("unchecked") // it stands for a value of this type
     public static <V> V unwrap(V value) {

@@ -13,6 +13,7 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.EditDetector;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import io.concordcache.raft.marshal.format.CheckedEncoding;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.lang.invoke.MethodType;
@@ -388,10 +389,10 @@ public final class EntryCodec<K, V> {
         return !warned.isEmpty();
     }
 
-    /** See {@link ValueTemplate#of}. */
+    /** See {@link ValueTemplates#of}. */
     @Nullable
     ValueTemplate template(V decoded) {
-        return ValueTemplate.of(valueMarshaller, decoded);
+        return ValueTemplates.of(valueMarshaller, decoded);
     }
 
     private Object typed(Object object, Class<?> type, String what) {

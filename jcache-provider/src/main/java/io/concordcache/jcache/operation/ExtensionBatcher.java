@@ -67,7 +67,7 @@ final class ExtensionBatcher {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isDraining = new AtomicBoolean();
     private final RateLimitedLogger refusals =
-            new RateLimitedLogger(LoggerFactory.getLogger(AccessExpiry.class), 1, Duration.ofMinutes(1));
+            new RateLimitedLogger(LoggerFactory.getLogger(ExtensionBatcher.class), 1, Duration.ofMinutes(1));
     private volatile boolean isClosed;
 
     ExtensionBatcher(CacheClient client, ExpiryEvaluator expiry, Executor executor, LongSupplier nanoTime) {

@@ -75,9 +75,10 @@ public final class KeyLocks {
         }
 
         /** Returns the entry that the write produced, or null if none is known. */
-        OptimisticUpdater.@Nullable EntrySnapshot stored() {
+        @Nullable
+        EntrySnapshot stored() {
             long version = isStored() ? outcomes.join().get(0).afterVersion() : 0;
-            return version == 0 ? null : new OptimisticUpdater.EntrySnapshot(version, value);
+            return version == 0 ? null : new EntrySnapshot(version, value);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public final class LegacyKeyResolver {
     /** The number of names that an iterator checks with one read. */
     private static final int CHUNK = 64;
 
-    private final CacheClient client;
+    private final Entries client;
     private final KeyMarshaller keys;
     /** The non-canonical names seen so far, by canonical name; the oldest are evicted first. Guarded by itself. */
     private final Map<Bytes, Set<Bytes>> met = new LinkedHashMap<>() {
@@ -51,7 +52,16 @@ public final class LegacyKeyResolver {
     private volatile boolean rareAreMet;
     private volatile boolean skipsDerivedNames;
 
-    LegacyKeyResolver(CacheClient client, KeyMarshaller keys) {
+    /** The calls that the resolver makes on its cache. */
+    interface Entries {
+        List<@Nullable Entry> getAllIfAllowed(List<Bytes> keys);
+
+        void forEachLegacyName(Consumer<Bytes> action);
+
+        void evict(Bytes key, long version);
+    }
+
+    LegacyKeyResolver(Entries client, KeyMarshaller keys) {
         this.client = client;
         this.keys = keys;
     }

@@ -3,7 +3,6 @@ package io.concordcache.jcache.operation;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Condition;
-import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.core.value.Stamp;
@@ -17,64 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class OptimisticUpdater {
     private static final int OPTIMISTIC_ROUNDS = 8;
-
-    /**
-     * The caller's decision about an entry.
-     *
-     * @param mutation null to leave the entry unchanged
-     * @param isLoad whether the mutation only caches a value read elsewhere, so that the result is valid without it
-     * @param writer run once by {@link WriteThrough} before the mutation; null for none
-     */
-    record Decision<R>(
-            @Nullable Mutation mutation,
-            R result,
-            boolean isLoad,
-            @Nullable Runnable writer) {
-        Decision(@Nullable Mutation mutation, R result) {
-            this(mutation, result, false, null);
-        }
-
-        static <R> Decision<R> leave(R result) {
-            return new Decision<>(null, result);
-        }
-    }
-
-    /**
-     * The result of an update.
-     *
-     * @param outcome null if the entry was left unchanged
-     * @param version the version of the unchanged entry; 0 if there is none or something was written
-     */
-    record UpdateResult<R>(R result, @Nullable Outcome outcome, long version) {
-        static <R> UpdateResult<R> unchanged(R result, @Nullable EntrySnapshot seen) {
-            return new UpdateResult<>(result, null, seen == null ? 0 : seen.version());
-        }
-
-        static <R> UpdateResult<R> written(R result, Outcome outcome) {
-            return new UpdateResult<>(result, outcome, 0);
-        }
-
-        boolean wrote() {
-            return outcome != null && outcome.held();
-        }
-
-        /** Returns whether the write left an entry. */
-        boolean stored() {
-            return outcome != null && outcome.afterVersion() != 0;
-        }
-    }
-
-    /** A snapshot of an entry, with only the fields that a decision may depend on. */
-    record EntrySnapshot(long version, Bytes value) {
-        static @Nullable EntrySnapshot of(@Nullable Entry entry) {
-            return entry == null ? null : new EntrySnapshot(entry.version(), entry.value());
-        }
-
-        static @Nullable EntrySnapshot of(Outcome outcome) {
-            Bytes value = outcome.beforeValue();
-            return value == null ? null : new EntrySnapshot(outcome.beforeVersion(), value);
-        }
-    }
 
     private final CacheClient client;
     private final KeyLocks locks;
@@ -176,7 +117,7 @@ final class OptimisticUpdater {
             CacheClient.Deadline deadline,
             Function<@Nullable EntrySnapshot, Decision<R>> decision,
             boolean wasRefusedUnderLock) {
-        Condition when = unchanged(seen, stamps.applyAsLong(token));
+        Condition when = UpdateConditions.unchanged(seen, stamps.applyAsLong(token));
         Decision<R> made = deadline.excluding(() -> decision.apply(seen));
         Mutation mutation = made.mutation();
         if (mutation == null) {
@@ -185,7 +126,7 @@ final class OptimisticUpdater {
         Command.Write write = new Command.Write(
                 client.cacheId(),
                 key,
-                wasRefusedUnderLock ? ignoringSoftLocks(when, made) : when,
+                wasRefusedUnderLock ? UpdateConditions.ignoringSoftLocks(when, made) : when,
                 mutation,
                 Command.Returning.VALUE_BEFORE,
                 token);
@@ -196,7 +137,7 @@ final class OptimisticUpdater {
         if (outcome.held()) {
             return new Round<>(UpdateResult.written(made.result(), outcome), null);
         }
-        if (!isRefusal(when, outcome)) {
+        if (!UpdateConditions.isRefusal(when, outcome)) {
             return new Round<>(null, EntrySnapshot.of(outcome));
         }
         client.loads().refused.increment();
@@ -204,23 +145,5 @@ final class OptimisticUpdater {
         return made.isLoad()
                 ? new Round<>(UpdateResult.unchanged(made.result(), null), null)
                 : new Round<>(null, EntrySnapshot.of(client.getFromReplica(key)));
-    }
-
-    /** Returns the condition for the attempt after a refusal under the key lock. The cause is a soft lock, which must keep out only loads. */
-    static Condition ignoringSoftLocks(Condition when, Decision<?> made) {
-        return when instanceof Condition.AbsentSince && !made.isLoad() ? new Condition.AbsentUnderLock() : when;
-    }
-
-    /** Returns whether a write failed only because its absent key was written meanwhile. */
-    static boolean isRefusal(Condition when, Outcome outcome) {
-        return when instanceof Condition.AbsentSince && outcome.status() == Outcome.Status.FAILED && !outcome.existed();
-    }
-
-    /** @param stamp see {@link CacheClient#loadStamp}; 0 to accept any absence */
-    static Condition unchanged(@Nullable EntrySnapshot seen, long stamp) {
-        if (seen != null) {
-            return new Condition.VersionIs(seen.version());
-        }
-        return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
     }
 }

@@ -1,8 +1,5 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
-import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.value.Bytes;
@@ -192,7 +189,7 @@ final class PipelinedUpdate<R> {
                 }
                 return UpdateResult.written(made.result().get(), outcome);
             }
-            boolean isRefused = OptimisticUpdater.isRefusal(made.when(), outcome);
+            boolean isRefused = UpdateConditions.isRefusal(made.when(), outcome);
             wasRefusedUnderLock = isRefused && basis.lock() != 0;
             if (isRefused) {
                 client.loads().refused.increment();
@@ -284,7 +281,7 @@ final class PipelinedUpdate<R> {
     /** Returns null if the decision function itself wrote the key. */
     private @Nullable Attempt<R> decideAndSubmit(Basis basis) {
         long sendings = visit.sentCount();
-        Condition when = OptimisticUpdater.unchanged(
+        Condition when = UpdateConditions.unchanged(
                 basis.seen(), basis.seen() == null ? client.loadStamp(basis.lock()) : Stamp.ZERO);
         Decision<R> made;
         try {
@@ -307,7 +304,7 @@ final class PipelinedUpdate<R> {
             return Attempt.leaving(made::result, basis);
         }
         if (wasRefusedUnderLock && basis.lock() != 0) {
-            when = OptimisticUpdater.ignoringSoftLocks(when, made);
+            when = UpdateConditions.ignoringSoftLocks(when, made);
         }
         KeyLocks.SubmittedWrite before = basis.before();
         Succession succession = before == null ? new Succession() : before.succession();

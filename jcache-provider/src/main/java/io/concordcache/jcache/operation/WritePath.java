@@ -1,9 +1,6 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
-import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.LoadCommand;

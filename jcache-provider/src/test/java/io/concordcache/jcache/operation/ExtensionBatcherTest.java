@@ -153,7 +153,7 @@ class ExtensionBatcherTest {
     void aRefusalIsReported() {
         open();
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
-        Logger log = Logger.getLogger(AccessExpiry.class.getName());
+        Logger log = Logger.getLogger(ExtensionBatcher.class.getName());
         log.setFilter(line -> !warnings.add(line.getMessage()));
         try {
             assertThat(read(KEY)).isTrue();

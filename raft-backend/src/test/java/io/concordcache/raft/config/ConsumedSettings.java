@@ -46,7 +46,7 @@ public final class ConsumedSettings {
             consumed.add(cache.readLevel()); // the only replica is never behind
         }
         consumed.add(settings.filterMode(), settings.serializationAllow(), settings.maxDepth());
-        consumed.addDefinition(CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, settings, CACHE));
+        consumed.addDefinition(CacheResolver.specifiedBy(DefinitionSource.APPLICATION, settings, CACHE));
         consumed.add(cache.statistics(), cache.management(), cache.near().entries(), cache.refreshAfter());
         consumed.add(
                 cache.marshaller(), cache.compression(), settings.isDeclared(CACHE), settings.isDiscoverable(CACHE));

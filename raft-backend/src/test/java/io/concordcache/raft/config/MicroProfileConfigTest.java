@@ -100,7 +100,7 @@ class MicroProfileConfigTest {
                         Map.of("concord.hibernate.namespace", "a"),
                         Map.of("CONCORD_HIBERNATE_ON_UNAVAILABLE", "outbox"),
                         Map.of("concord.hibernate.lock-timeout", "5s")))
-                .isEqualTo(ConcordSettings.defaults());
+                .isEqualTo(SettingsLoader.defaults());
         assertThat(log.all()).isEmpty();
     }
 
@@ -118,7 +118,7 @@ class MicroProfileConfigTest {
 
     @Test
     void anApplicationsOwnPropertyOnlyCausesAWarning() {
-        assertThat(load(Map.of("concord.uri", LOCAL))).isEqualTo(ConcordSettings.defaults());
+        assertThat(load(Map.of("concord.uri", LOCAL))).isEqualTo(SettingsLoader.defaults());
         assertThat(log.all()).singleElement().asString().contains("'concord.uri'", "is ignored");
     }
 
@@ -130,7 +130,7 @@ class MicroProfileConfigTest {
                                 NONE,
                                 NONE)
                         .node())
-                .isEqualTo(ConcordSettings.defaults().node());
+                .isEqualTo(SettingsLoader.defaults().node());
         assertThat(log.all()).singleElement().asString().endsWith("ignores servers");
     }
 

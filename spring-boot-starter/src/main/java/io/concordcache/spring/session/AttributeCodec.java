@@ -7,6 +7,7 @@ import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.memory.NearCachePool;
@@ -127,7 +128,7 @@ final class AttributeCodec {
      * it would then save it.
      */
     private @Nullable ValueTemplate templateOf(Object value, Bytes bytes) {
-        ValueTemplate template = ValueTemplate.of(marshaller, value);
+        ValueTemplate template = ValueTemplates.of(marshaller, value);
         Object copy = template == null ? null : template.instance();
         if (copy == null || template == null || template.shared() != null) {
             return template;

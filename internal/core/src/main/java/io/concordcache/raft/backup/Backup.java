@@ -302,7 +302,8 @@ public final class Backup {
         try {
             var unused = read(file, restorer);
             restorer.flush();
-            return restorer.restored();
+            return new Restored(
+                    restorer.caches(), restorer.entries(), restorer.expired(), restorer.leftOut(), restorer.evicted());
         } catch (StoreException | CacheRestorer.ConflictException e) {
             throw new BackupException(
                     "only " + restorer.entries() + " of " + contents.totalEntries()

@@ -101,11 +101,6 @@ final class CacheRestorer extends BackupVisitor {
         return entries;
     }
 
-    /** Returns the result; call after the last {@link #flush}. Reads from the store. */
-    Backup.Restored restored() {
-        return new Backup.Restored(idsInStore.size(), entries, expired, leftOut, evictions.count(store));
-    }
-
     @Override
     public void cache(CacheInfo info) {
         flush();
@@ -242,5 +237,22 @@ final class CacheRestorer extends BackupVisitor {
             }
             LockSupport.parkNanos(LOCK_PAUSE_NANOS);
         }
+    }
+
+    int caches() {
+        return idsInStore.size();
+    }
+
+    long expired() {
+        return expired;
+    }
+
+    List<String> leftOut() {
+        return leftOut;
+    }
+
+    /** Call after the last {@link #flush}. Reads from the store. */
+    long evicted() {
+        return evictions.count(store);
     }
 }

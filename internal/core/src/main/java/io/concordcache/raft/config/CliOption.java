@@ -3,6 +3,7 @@ package io.concordcache.raft.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A setting as a command-line option.
@@ -16,6 +17,7 @@ import java.util.Map;
  */
 public record CliOption(
         String key, List<String> names, String label, String description, boolean isSwitch, boolean isList) {
+    private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
     private static final String LIMITS = "limits.";
 
     public CliOption {
@@ -73,6 +75,22 @@ public record CliOption(
      * @throws ConfigurationException if one is malformed or out of range
      */
     public static void check(Map<String, String> options) {
-        options.forEach((key, text) -> SettingsLoader.check(ServerSettings.normalizeLegacyForms(raw(key, text))));
+        options.forEach((key, text) -> SettingsLoader.check(normalizeLegacyForms(raw(key, text))));
+    }
+
+    /** Normalizes the legacy forms that only the server's options and environment variables accept. */
+    static RawValue normalizeLegacyForms(RawValue value) {
+        Origin.Source source = value.origin().source();
+        if (source != Origin.Source.OPTION && source != Origin.Source.ENVIRONMENT) {
+            return value;
+        }
+        String text = value.text();
+        if (value.key().equals(ClusterSettingTable.READ_LEASE.key())
+                && NO_TIME.matcher(text).matches()) {
+            text = "off";
+        } else if (value.key().equals(ClusterSettingTable.LISTEN.key())) {
+            text = text.substring(text.indexOf('=') + 1); // strips the id of a one-member cluster
+        }
+        return new RawValue(value.key(), text, value.origin());
     }
 }

@@ -5,10 +5,8 @@ import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,12 +41,6 @@ public record ConcordSettings(
         caches = List.copyOf(caches);
         serializationAllow = List.copyOf(serializationAllow);
         effective = List.copyOf(effective);
-    }
-
-    /** Returns the built-in defaults, ignoring environment variables and system properties. */
-    public static ConcordSettings defaults() {
-        URI local = SettingsLoader.DEFAULT_URI;
-        return new SettingsLoader(Map.of(), Map.of()).load(local, ConcordSettings.class.getClassLoader(), null);
     }
 
     /**
@@ -192,5 +184,9 @@ public record ConcordSettings(
             }
         }
         return null;
+    }
+
+    Stream<EffectiveSetting> configured() {
+        return effective().stream().filter(setting -> setting.origin().source() != Origin.Source.DEFAULT);
     }
 }

@@ -284,7 +284,7 @@ final class ConfigFile {
 
     private void refuseUnknown(@Nullable Setting<?> setting, String path, ScalarEvent key) {
         if (setting == null) {
-            throw SettingsLoader.unknown(path, Origin.file(file, line(key)));
+            throw UnknownSettings.unknown(path, Origin.file(file, line(key)));
         }
     }
 

@@ -74,7 +74,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner) {
                     : Definitions.request(
                             store,
                             before.name(),
-                            last -> CacheResolver.update(last, before, this),
+                            last -> update(last, before),
                             () -> Definitions.self(store, origins()));
             logUnapplied(changed.now().definition());
             return changed;
@@ -91,7 +91,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner) {
                     "cache '{}' is left unchanged, because this node cannot change it ({}): {}",
                     before.name(),
                     e.getMessage(),
-                    Definitions.differences(before, CacheResolver.update(before, before, this)));
+                    Definitions.differences(before, update(before, before)));
             return unchanged;
         }
     }
@@ -130,5 +130,39 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner) {
                                 : "");
             }
         }
+    }
+
+    /**
+     * Returns the new definition of an existing cache when a node opens it.
+     *
+     * @param last the definition that nodes last requested
+     * @param inForce the effective definition, which differs from {@code last} where the cache was altered
+     */
+    CacheDefinition update(CacheDefinition last, CacheDefinition inForce) {
+        CacheDefinition wanted = definition();
+        CacheDefinition next = last;
+        for (CacheProperty property : CacheResolver.specified(wanted)) {
+            DefinitionSource source = DefinitionSource.ofWanted(property, wanted);
+            DefinitionSource before = DefinitionSource.of(property, last);
+            boolean isAltered = !property.isSame(last, inForce);
+            boolean replaces;
+            if (before == null && CacheResolver.evicts(property, inForce, wanted)) {
+                replaces =
+                        false; // release 0.2.0 recorded no origins, and ignored some of the settings that apply today
+            } else if (CacheResolver.isGeneral(property, wanted)
+                    && CacheResolver.isProtected(property, last, inForce, wanted)) {
+                replaces = false;
+            } else if (source == DefinitionSource.HIBERNATE || (isOwner() && source != DefinitionSource.SERVER)) {
+                replaces = true;
+            } else if (before == null) {
+                replaces = !isAltered && CacheResolver.isDefault(property, last);
+            } else {
+                replaces = before.compareTo(source) <= 0 && (!isAltered || source == DefinitionSource.APPLICATION);
+            }
+            if (replaces) {
+                next = property.copy(wanted, next);
+            }
+        }
+        return next;
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.definition.CacheProperty;
@@ -28,8 +27,8 @@ public final class PartitioningResolver {
 
     /** Adds what the settings specify. Defaults and patterns skip the caches that cannot be partitioned. */
     static CacheDefinition specifiedBy(
-            Source source, ConcordSettings settings, CacheDefinition definition, String... aliases) {
-        if (source != Source.SERVER && !(settings.node() instanceof ClientSettings)) {
+            DefinitionSource source, ConcordSettings settings, CacheDefinition definition, String... aliases) {
+        if (source != DefinitionSource.SERVER && !(settings.node() instanceof ClientSettings)) {
             return definition;
         }
         String name = definition.name();
@@ -42,13 +41,14 @@ public final class PartitioningResolver {
     }
 
     private static Stream<EffectiveSetting> configured(ConcordSettings settings, String pattern) {
-        return CacheResolver.configured(settings)
-                .filter(setting -> setting.key().equals(key(pattern)));
+        return settings.configured().filter(setting -> setting.key().equals(key(pattern)));
     }
 
-    private static String origin(Source source, EffectiveSetting setting) {
-        boolean isDefault = source == Source.APPLICATION && setting.key().equals(key(SettingTable.DEFAULT_CACHE));
-        return (isDefault ? Source.APPLICATION_DEFAULT : source).describe(setting.key() + ", " + setting.origin());
+    private static String origin(DefinitionSource source, EffectiveSetting setting) {
+        boolean isDefault =
+                source == DefinitionSource.APPLICATION && setting.key().equals(key(SettingTable.DEFAULT_CACHE));
+        return (isDefault ? DefinitionSource.APPLICATION_DEFAULT : source)
+                .describe(setting.key() + ", " + setting.origin());
     }
 
     private static String key(String pattern) {
@@ -67,13 +67,14 @@ public final class PartitioningResolver {
 
     /** Returns whether some source specifies the value. */
     static boolean isSpecified(CacheDefinition wanted) {
-        return source(wanted) != Source.DEFAULT;
+        return source(wanted) != DefinitionSource.DEFAULT;
     }
 
     /** A definition that is partitioned without an origin comes from a command. */
-    private static Source source(CacheDefinition definition) {
+    private static DefinitionSource source(CacheDefinition definition) {
         return Objects.requireNonNullElse(
-                Source.ofOrigin(origin(definition)), definition.isPartitioned() ? Source.COMMAND : Source.DEFAULT);
+                DefinitionSource.ofOrigin(origin(definition)),
+                definition.isPartitioned() ? DefinitionSource.COMMAND : DefinitionSource.DEFAULT);
     }
 
     private static @Nullable String origin(CacheDefinition definition) {

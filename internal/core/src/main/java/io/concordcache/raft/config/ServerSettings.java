@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +30,6 @@ public record ServerSettings(
         @Nullable String shardName,
         List<Member> shardHome) {
     private static final String DEFAULT_ADDRESS = "127.0.0.1:7800";
-    private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
-
     /**
      * Returns the settings that can be given as options. Secrets cannot, because other users can see a command line.
      */
@@ -84,7 +81,7 @@ public record ServerSettings(
         String singleAddress = DEFAULT_ADDRESS;
         Map<String, RawValue> byKey = new LinkedHashMap<>();
         for (RawValue given : all) {
-            RawValue value = normalizeLegacyForms(given);
+            RawValue value = CliOption.normalizeLegacyForms(given);
             SettingsLoader.check(value);
             byKey.put(value.key(), value);
             if (value.key().equals(ClusterSettingTable.LISTEN.key())) {
@@ -138,7 +135,7 @@ public record ServerSettings(
 
     /** Returns the definition that these settings give a cache that a client or a command creates or opens. */
     public CacheDefinition definition(String cacheName) {
-        return CacheResolver.specifiedBy(CacheResolver.Source.SERVER, all, cacheName);
+        return CacheResolver.specifiedBy(DefinitionSource.SERVER, all, cacheName);
     }
 
     /** If so, the client variables are meant for commands that run beside this server, and need no warning. */
@@ -155,22 +152,6 @@ public record ServerSettings(
                     "servers is for clients, but this is a server; remove it, or set members instead (servers: "
                             + servers.origin() + ")");
         }
-    }
-
-    /** Normalizes the legacy forms that only the server's options and environment variables accept. */
-    static RawValue normalizeLegacyForms(RawValue value) {
-        Origin.Source source = value.origin().source();
-        if (source != Origin.Source.OPTION && source != Origin.Source.ENVIRONMENT) {
-            return value;
-        }
-        String text = value.text();
-        if (value.key().equals(ClusterSettingTable.READ_LEASE.key())
-                && NO_TIME.matcher(text).matches()) {
-            text = "off";
-        } else if (value.key().equals(ClusterSettingTable.LISTEN.key())) {
-            text = text.substring(text.indexOf('=') + 1); // strips the id of a one-member cluster
-        }
-        return new RawValue(value.key(), text, value.origin());
     }
 
     private static void set(Map<String, RawValue> byKey, Setting<?> setting, String text) {

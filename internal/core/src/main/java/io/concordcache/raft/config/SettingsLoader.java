@@ -263,7 +263,7 @@ public final class SettingsLoader {
         }
         String name = SettingTable.PROPERTY_PREFIX + key;
         List<String> known = Stream.concat(
-                        candidates(key).stream(),
+                        UnknownSettings.candidates(key).stream(),
                         key.startsWith(SettingTable.CACHES) ? Stream.empty() : frameworkKeys.stream())
                 .map(SettingTable.PROPERTY_PREFIX::concat)
                 .toList();
@@ -273,42 +273,14 @@ public final class SettingsLoader {
                 .collect(Collectors.joining(" or "));
         Origin origin = Origin.properties(name);
         throw inSections.isEmpty()
-                ? unknown(name, origin, known)
-                : unknown(name, origin, "did you mean " + inSections + "?");
-    }
-
-    /** Returns the error for an unknown key. */
-    static ConfigurationException unknown(String key, Origin origin) {
-        return unknown(key, origin, candidates(key));
-    }
-
-    private static ConfigurationException unknown(String written, Origin origin, Collection<String> known) {
-        String help = SpellingSuggester.suggest(written, known)
-                .map(nearest -> "did you mean " + MessageText.quote(nearest) + "?")
-                .orElseGet(() -> "the known settings are "
-                        + known.stream().map(MessageText::shorten).collect(Collectors.joining(", ")));
-        return unknown(written, origin, help);
-    }
-
-    private static ConfigurationException unknown(String written, Origin origin, String help) {
-        return new ConfigurationException(
-                "unknown setting " + MessageText.quote(written) + " (" + origin + "); " + help);
-    }
-
-    /** Returns the keys that this one may be a misspelling of: those of the cache that it names, or else all. */
-    private static List<String> candidates(String key) {
-        String cache = key.startsWith(SettingTable.CACHES) ? SettingTable.cacheIn(key) : "";
-        return cache.isEmpty() || cache.length() > CacheNames.MAX_BYTES
-                ? SettingTable.keys(SettingTable.DEFAULT_CACHE)
-                : SettingTable.CACHE.stream()
-                        .map(setting -> SettingTable.cacheKey(cache, setting))
-                        .toList();
+                ? UnknownSettings.unknown(name, origin, known)
+                : UnknownSettings.unknown(name, origin, "did you mean " + inSections + "?");
     }
 
     static void check(RawValue value) {
         Setting<?> setting = SettingTable.find(value.key());
         if (setting == null) {
-            throw unknown(value.key(), value.origin());
+            throw UnknownSettings.unknown(value.key(), value.origin());
         }
         if (value.key().startsWith(SettingTable.CACHES)) {
             try {
@@ -356,7 +328,7 @@ public final class SettingsLoader {
                     + "); a variable cannot name a cache, only CONCORD_CACHES_DEFAULT_… exist: configure individual caches in"
                     + " the file, the URI, system properties or properties");
         }
-        return unknown(name, origin, known);
+        return UnknownSettings.unknown(name, origin, known);
     }
 
     private static boolean isKubernetesVariable(String name, String text) {
@@ -395,7 +367,8 @@ public final class SettingsLoader {
         List<RawValue> values = new ArrayList<>();
         microProfile.forEach((key, property) -> {
             if (SettingTable.find(key) != null
-                    || SpellingSuggester.suggest(key, candidates(key)).isPresent()) {
+                    || SpellingSuggester.suggest(key, UnknownSettings.candidates(key))
+                            .isPresent()) {
                 values.add(fromProperty(SettingTable.PROPERTY_PREFIX + key, property.value(), property.origin()));
             } else {
                 LOG.warn(
@@ -434,7 +407,7 @@ public final class SettingsLoader {
     private static boolean isSettingProperty(String name) {
         return name.startsWith(SettingTable.PROPERTY_PREFIX)
                 || SettingTable.find(name) != null
-                || candidates(name).stream()
+                || UnknownSettings.candidates(name).stream()
                         .filter(key -> key.length() >= SHORTEST_MISTYPED && Math.abs(key.length() - name.length()) <= 1)
                         .anyMatch(key -> SpellingSuggester.distance(name, key) <= 1);
     }
@@ -446,9 +419,17 @@ public final class SettingsLoader {
         }
         String key = name.substring(prefix.length());
         if (SettingTable.find(key) == null) {
-            throw unknown(
-                    name, origin, candidates(key).stream().map(prefix::concat).toList());
+            throw UnknownSettings.unknown(
+                    name,
+                    origin,
+                    UnknownSettings.candidates(key).stream().map(prefix::concat).toList());
         }
         return new RawValue(key, text, origin);
+    }
+
+    /** Returns the built-in defaults, ignoring environment variables and system properties. */
+    public static ConcordSettings defaults() {
+        URI local = DEFAULT_URI;
+        return new SettingsLoader(Map.of(), Map.of()).load(local, ConcordSettings.class.getClassLoader(), null);
     }
 }

@@ -1,8 +1,8 @@
 package io.concordcache.raft.wire;
 
-import static io.concordcache.raft.wire.ShardCodec.readTopology;
-import static io.concordcache.raft.wire.ShardCodec.writeLongs;
-import static io.concordcache.raft.wire.ShardCodec.writeTopology;
+import static io.concordcache.raft.wire.ShardFieldCodec.readTopology;
+import static io.concordcache.raft.wire.ShardFieldCodec.writeLongs;
+import static io.concordcache.raft.wire.ShardFieldCodec.writeTopology;
 
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
@@ -42,14 +42,14 @@ final class RecoveryCodec {
             begin(out, Tag.CONFIRM, confirm.epoch(), confirm.suspension());
         } else if (step instanceof RecoveryStep.ReadWriteTimes read) {
             begin(out, Tag.READ_WRITE_TIMES, read.partitionId());
-            ShardCodec.writeSlots(out, read.slots());
+            ShardFieldCodec.writeSlots(out, read.slots());
         } else if (step instanceof RecoveryStep.ImportWriteTimes stage) {
             begin(out, Tag.IMPORT_WRITE_TIMES, stage.epoch(), stage.partitionId(), stage.floor());
-            ShardCodec.writeSlots(out, stage.slots());
+            ShardFieldCodec.writeSlots(out, stage.slots());
             out.writeBytes(stage.times());
         } else if (step instanceof RecoveryStep.Discard discard) {
             begin(out, Tag.DISCARD, discard.epoch(), discard.suspension(), discard.partitionId());
-            ShardCodec.writeSlots(out, discard.slots());
+            ShardFieldCodec.writeSlots(out, discard.slots());
         } else if (step instanceof RecoveryStep.RestoreTopology restore) {
             begin(out, Tag.RESTORE_TOPOLOGY, restore.replaced(), restore.homeId());
             writeTopology(out, restore.topology());
@@ -58,7 +58,7 @@ final class RecoveryCodec {
         } else if (step instanceof RecoveryStep.RestoreCache restore) {
             ShardCommand.Define define = restore.partition();
             begin(out, Tag.RESTORE_CACHE, define.epoch());
-            ShardCodec.writeInfo(out, define.info());
+            ShardFieldCodec.writeInfo(out, define.info());
             writeLongs(out, define.maxEntries(), define.maxBytes());
         } else if (step instanceof RecoveryStep.AllowEviction allow) {
             begin(out, Tag.ALLOW_EVICTION);
@@ -78,18 +78,18 @@ final class RecoveryCodec {
             case ENROLL -> new RecoveryStep.Enroll(in.readLong(), readTopology(in), readRegistry(in));
             case SUSPEND -> new RecoveryStep.Suspend();
             case CONFIRM -> new RecoveryStep.Confirm(in.readLong(), in.readLong());
-            case READ_WRITE_TIMES -> new RecoveryStep.ReadWriteTimes(in.readLong(), ShardCodec.readSlots(in));
+            case READ_WRITE_TIMES -> new RecoveryStep.ReadWriteTimes(in.readLong(), ShardFieldCodec.readSlots(in));
             case IMPORT_WRITE_TIMES ->
                 new RecoveryStep.ImportWriteTimes(
-                        in.readLong(), in.readLong(), in.readLong(), ShardCodec.readSlots(in), in.readBytes());
+                        in.readLong(), in.readLong(), in.readLong(), ShardFieldCodec.readSlots(in), in.readBytes());
             case DISCARD ->
-                new RecoveryStep.Discard(in.readLong(), in.readLong(), in.readLong(), ShardCodec.readSlots(in));
+                new RecoveryStep.Discard(in.readLong(), in.readLong(), in.readLong(), ShardFieldCodec.readSlots(in));
             case RESTORE_TOPOLOGY ->
                 new RecoveryStep.RestoreTopology(
                         in.readLong(), in.readLong(), readTopology(in), readRegistry(in), in.readLong());
             case RESTORE_CACHE ->
-                new RecoveryStep.RestoreCache(
-                        new ShardCommand.Define(in.readLong(), ShardCodec.readInfo(in), in.readLong(), in.readLong()));
+                new RecoveryStep.RestoreCache(new ShardCommand.Define(
+                        in.readLong(), ShardFieldCodec.readInfo(in), in.readLong(), in.readLong()));
             case ALLOW_EVICTION -> new RecoveryStep.AllowEviction(in.readByte() != 0);
         };
     }

@@ -6,12 +6,8 @@ import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.shard.Partition;
 import io.concordcache.raft.core.shard.ShardIdentity;
 import io.concordcache.raft.core.shard.ShardState;
-import io.concordcache.raft.core.shard.SlotSet;
-import io.concordcache.raft.core.shard.Topology;
-import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the values of the shard protocol, for log entries, snapshots and messages. */
@@ -39,7 +35,7 @@ final class ShardCodec {
     static void writeStep(ByteWriter out, ShardCommand step) {
         if (step instanceof ShardCommand.SetTopology set) {
             begin(out, StepTag.SET_TOPOLOGY);
-            writeTopology(out, set.topology());
+            ShardFieldCodec.writeTopology(out, set.topology());
         } else if (step instanceof ShardCommand.BeginRound) {
             begin(out, StepTag.BEGIN_ROUND);
         } else if (step instanceof ShardCommand.Report report) {
@@ -51,15 +47,15 @@ final class ShardCodec {
             begin(out, StepTag.LEAVE, leave.epoch());
         } else if (step instanceof ShardCommand.Define define) {
             begin(out, StepTag.DEFINE, define.epoch());
-            writeInfo(out, define.info());
-            writeLongs(out, define.maxEntries(), define.maxBytes());
+            ShardFieldCodec.writeInfo(out, define.info());
+            ShardFieldCodec.writeLongs(out, define.maxEntries(), define.maxBytes());
         } else if (step instanceof ShardCommand.Freeze freeze) {
             begin(out, StepTag.FREEZE, freeze.epoch(), freeze.partitionId(), freeze.target());
-            writeSlots(out, freeze.candidates());
-            writeLongs(out, freeze.maxBytes(), freeze.timeoutMillis());
+            ShardFieldCodec.writeSlots(out, freeze.candidates());
+            ShardFieldCodec.writeLongs(out, freeze.maxBytes(), freeze.timeoutMillis());
         } else if (step instanceof ShardCommand.Import stage) {
             begin(out, StepTag.IMPORT, stage.epoch(), stage.partitionId(), stage.source());
-            writeSlots(out, stage.slots());
+            ShardFieldCodec.writeSlots(out, stage.slots());
             out.writeVarLong(stage.index());
             writeChunk(out, stage.chunk());
         } else if (step instanceof ShardCommand.Release release) {
@@ -70,12 +66,12 @@ final class ShardCodec {
             begin(out, StepTag.END_MOVE, end.epoch(), end.partitionId(), end.move());
         } else if (step instanceof ShardCommand.Repair repair) {
             begin(out, StepTag.REPAIR, repair.epoch(), repair.partitionId());
-            writeSlots(out, repair.adopt());
-            writeSlots(out, repair.discard());
+            ShardFieldCodec.writeSlots(out, repair.adopt());
+            ShardFieldCodec.writeSlots(out, repair.discard());
             out.writeLong(repair.after());
         } else if (step instanceof ShardCommand.ClearSlots clear) {
             begin(out, StepTag.CLEAR_SLOTS, clear.partitionId());
-            writeSlots(out, clear.slots());
+            ShardFieldCodec.writeSlots(out, clear.slots());
         } else if (step instanceof ShardCommand.Trim trim) {
             begin(out, StepTag.TRIM, trim.partitionId());
         } else if (step instanceof RecoveryStep recovery) {
@@ -88,37 +84,47 @@ final class ShardCodec {
 
     private static void begin(ByteWriter out, StepTag tag, long... fields) {
         EnumCodec.write(out, tag);
-        writeLongs(out, fields);
-    }
-
-    static void writeLongs(ByteWriter out, long... fields) {
-        for (long field : fields) {
-            out.writeLong(field);
-        }
+        ShardFieldCodec.writeLongs(out, fields);
     }
 
     static ShardCommand readStep(ByteReader in) {
         return switch (EnumCodec.read(in, StepTag.values(), "shard step")) {
-            case SET_TOPOLOGY -> new ShardCommand.SetTopology(readTopology(in));
+            case SET_TOPOLOGY -> new ShardCommand.SetTopology(ShardFieldCodec.readTopology(in));
             case BEGIN_ROUND -> new ShardCommand.BeginRound();
             case REPORT -> new ShardCommand.Report(in.readString());
             case FENCE -> new ShardCommand.Fence(in.readLong(), in.readLong(), in.readLong());
             case LEAVE -> new ShardCommand.Leave(in.readLong());
-            case DEFINE -> new ShardCommand.Define(in.readLong(), readInfo(in), in.readLong(), in.readLong());
+            case DEFINE ->
+                new ShardCommand.Define(in.readLong(), ShardFieldCodec.readInfo(in), in.readLong(), in.readLong());
             case FREEZE ->
                 new ShardCommand.Freeze(
-                        in.readLong(), in.readLong(), in.readLong(), readSlots(in), in.readLong(), in.readLong());
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        ShardFieldCodec.readSlots(in),
+                        in.readLong(),
+                        in.readLong());
             case IMPORT ->
                 new ShardCommand.Import(
-                        in.readLong(), in.readLong(), in.readLong(), readSlots(in), readInt(in), readChunk(in));
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        ShardFieldCodec.readSlots(in),
+                        readInt(in),
+                        readChunk(in));
             case RELEASE -> new ShardCommand.Release(in.readLong(), in.readLong(), in.readLong());
             case ACTIVATE -> new ShardCommand.Activate(in.readLong(), in.readLong(), in.readLong(), in.readLong());
             case END_MOVE -> new ShardCommand.EndMove(in.readLong(), in.readLong(), in.readLong());
             case REPAIR ->
-                new ShardCommand.Repair(in.readLong(), in.readLong(), readSlots(in), readSlots(in), in.readLong());
+                new ShardCommand.Repair(
+                        in.readLong(),
+                        in.readLong(),
+                        ShardFieldCodec.readSlots(in),
+                        ShardFieldCodec.readSlots(in),
+                        in.readLong());
             case TRIM -> new ShardCommand.Trim(in.readLong());
             case RECOVERY -> RecoveryCodec.readStep(in);
-            case CLEAR_SLOTS -> new ShardCommand.ClearSlots(in.readLong(), readSlots(in));
+            case CLEAR_SLOTS -> new ShardCommand.ClearSlots(in.readLong(), ShardFieldCodec.readSlots(in));
         };
     }
 
@@ -139,90 +145,37 @@ final class ShardCodec {
         return (int) number;
     }
 
-    private static <T> T validated(String what, Supplier<T> read) {
-        try {
-            return read.get();
-        } catch (IllegalArgumentException e) {
-            throw new CorruptDataException("not " + what + ": " + e.getMessage(), e);
-        }
-    }
-
-    static void writeInfo(ByteWriter out, CacheInfo info) {
-        out.writeLong(info.id());
-        CoreValueCodec.writeDefinition(out, info.definition());
-    }
-
-    static CacheInfo readInfo(ByteReader in) {
-        return new CacheInfo(in.readLong(), CoreValueCodec.readDefinition(in));
-    }
-
-    static void writeSlots(ByteWriter out, SlotSet slots) {
-        out.writeBytes(slots.toBytes());
-    }
-
-    static SlotSet readSlots(ByteReader in) {
-        return validated("a set of slots", () -> SlotSet.of(in.readBytes()));
-    }
-
-    static void writeTopology(ByteWriter out, Topology topology) {
-        out.writeLong(topology.version());
-        FieldCodec.writeList(out, topology.shards(), (to, shard) -> {
-            to.writeLong(shard.id());
-            to.writeString(shard.name());
-            FieldCodec.writeList(to, shard.servers(), ByteWriter::writeString);
-            EnumCodec.write(to, shard.state());
-        });
-        out.writeByte(topology.repair() ? 1 : 0);
-        out.writeByte(topology.allowClockSkew() ? 1 : 0);
-    }
-
-    static Topology readTopology(ByteReader in) {
-        return validated(
-                "a topology",
-                () -> new Topology(
-                        in.readLong(),
-                        FieldCodec.readList(in, ShardCodec::readShard),
-                        in.readByte() != 0,
-                        in.readByte() != 0));
-    }
-
-    private static Topology.Shard readShard(ByteReader in) {
-        return new Topology.Shard(
-                in.readLong(),
-                in.readString(),
-                FieldCodec.readList(in, ByteReader::readString),
-                EnumCodec.read(in, Topology.State.values(), "shard state"));
-    }
-
     static void writeIdentity(ByteWriter out, ShardIdentity identity) {
-        writeLongs(out, identity.homeId(), identity.shardId(), identity.epoch());
-        writeTopology(out, identity.topology());
+        ShardFieldCodec.writeLongs(out, identity.homeId(), identity.shardId(), identity.epoch());
+        ShardFieldCodec.writeTopology(out, identity.topology());
         out.writeString(identity.problem());
     }
 
     static ShardIdentity readIdentity(ByteReader in) {
-        return new ShardIdentity(in.readLong(), in.readLong(), in.readLong(), readTopology(in), in.readString());
+        return new ShardIdentity(
+                in.readLong(), in.readLong(), in.readLong(), ShardFieldCodec.readTopology(in), in.readString());
     }
 
     static void writePartition(ByteWriter out, Partition partition) {
-        writeSlots(out, partition.owned());
+        ShardFieldCodec.writeSlots(out, partition.owned());
         FieldCodec.writeOptional(out, partition.outgoing(), (to, move) -> {
-            writeLongs(to, move.move(), move.target());
-            writeSlots(to, move.slots());
-            writeLongs(to, move.deadlineMillis(), move.released());
+            ShardFieldCodec.writeLongs(to, move.move(), move.target());
+            ShardFieldCodec.writeSlots(to, move.slots());
+            ShardFieldCodec.writeLongs(to, move.deadlineMillis(), move.released());
         });
         FieldCodec.writeOptional(out, partition.incoming(), (to, move) -> {
-            writeLongs(to, move.move(), move.source());
-            writeSlots(to, move.slots());
+            ShardFieldCodec.writeLongs(to, move.move(), move.source());
+            ShardFieldCodec.writeSlots(to, move.slots());
         });
-        writeLongs(out, partition.maxEntries(), partition.maxBytes(), partition.lastGain(), partition.lastLoss());
+        ShardFieldCodec.writeLongs(
+                out, partition.maxEntries(), partition.maxBytes(), partition.lastGain(), partition.lastLoss());
     }
 
     static Partition readPartition(ByteReader in) {
-        return validated(
+        return ShardFieldCodec.validated(
                 "a partition",
                 () -> new Partition(
-                        readSlots(in),
+                        ShardFieldCodec.readSlots(in),
                         FieldCodec.readOptional(in, ShardCodec::readOutgoing),
                         FieldCodec.readOptional(in, ShardCodec::readIncoming),
                         in.readLong(),
@@ -232,11 +185,12 @@ final class ShardCodec {
     }
 
     private static Partition.Outgoing readOutgoing(ByteReader in) {
-        return new Partition.Outgoing(in.readLong(), in.readLong(), readSlots(in), in.readLong(), in.readLong());
+        return new Partition.Outgoing(
+                in.readLong(), in.readLong(), ShardFieldCodec.readSlots(in), in.readLong(), in.readLong());
     }
 
     private static Partition.Incoming readIncoming(ByteReader in) {
-        return new Partition.Incoming(in.readLong(), in.readLong(), readSlots(in));
+        return new Partition.Incoming(in.readLong(), in.readLong(), ShardFieldCodec.readSlots(in));
     }
 
     static void writeChunk(ByteWriter out, SlotChunk chunk) {
@@ -249,7 +203,7 @@ final class ShardCodec {
         });
         FieldCodec.writeList(out, chunk.locks(), (to, lock) -> {
             to.writeBytes(lock.key());
-            writeLongs(to, lock.token(), lock.deadlineMillis());
+            ShardFieldCodec.writeLongs(to, lock.token(), lock.deadlineMillis());
         });
     }
 
@@ -270,13 +224,13 @@ final class ShardCodec {
     static void writeState(ByteWriter out, ShardState state) {
         writeIdentity(out, state.identity());
         FieldCodec.writeList(out, state.partitions(), (to, each) -> {
-            writeInfo(to, each.info());
+            ShardFieldCodec.writeInfo(to, each.info());
             writePartition(to, each.partition());
-            writeLongs(to, each.entries(), each.bytes());
+            ShardFieldCodec.writeLongs(to, each.entries(), each.bytes());
         });
         out.writeByte(state.level());
         out.writeVarLong(state.ordinaryCaches());
-        writeLongs(out, state.stamp(), state.nowMillis());
+        ShardFieldCodec.writeLongs(out, state.stamp(), state.nowMillis());
     }
 
     static ShardState readState(ByteReader in) {
@@ -285,7 +239,7 @@ final class ShardCodec {
                 FieldCodec.readList(
                         in,
                         from -> new ShardState.PartitionState(
-                                readInfo(from), readPartition(from), from.readLong(), from.readLong())),
+                                ShardFieldCodec.readInfo(from), readPartition(from), from.readLong(), from.readLong())),
                 in.readByte(),
                 readInt(in),
                 in.readLong(),

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An application opens a cache whose bound an operator, or release 0.2.0, has set. */
 class OperatorSettingsTest {
-    private static CacheDefinition bound(CacheResolver.Source source, String layer, int maxEntries) {
+    private static CacheDefinition bound(DefinitionSource source, String layer, int maxEntries) {
         URI uri = URI.create("concord:local?caches." + layer + ".max-entries=" + maxEntries);
         return CacheResolver.specifiedBy(
                 source,
@@ -30,12 +30,11 @@ class OperatorSettingsTest {
         "SERVER, orders, orders, 500"
     })
     void onlyASettingForTheCacheReplacesOne(
-            CacheResolver.Source operator, String operatorsLayer, String layer, long expected) {
+            DefinitionSource operator, String operatorsLayer, String layer, long expected) {
         CacheDefinition existing = bound(operator, operatorsLayer, 1_000_000);
-        DefinitionRequest opening = new DefinitionRequest(bound(CacheResolver.Source.APPLICATION, layer, 500), true);
+        DefinitionRequest opening = new DefinitionRequest(bound(DefinitionSource.APPLICATION, layer, 500), true);
 
-        assertThat(CacheResolver.update(existing, existing, opening).maxEntries())
-                .isEqualTo(expected);
+        assertThat(opening.update(existing, existing).maxEntries()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -48,12 +47,11 @@ class OperatorSettingsTest {
         "APPLICATION, 500, 500, 500"
     })
     void aBoundWithoutAnOriginIsReplacedOnlyIfThatEvictsNothing(
-            CacheResolver.Source source, int inForce, int wanted, long expectedRequest) {
-        CacheDefinition last =
-                CacheProperty.MAX_ENTRIES.withOrigin(bound(CacheResolver.Source.CODE, "orders", 1000), null);
+            DefinitionSource source, int inForce, int wanted, long expectedRequest) {
+        CacheDefinition last = CacheProperty.MAX_ENTRIES.withOrigin(bound(DefinitionSource.CODE, "orders", 1000), null);
         DefinitionRequest opening = new DefinitionRequest(bound(source, "orders", wanted), true);
 
-        assertThat(CacheResolver.update(last, bound(CacheResolver.Source.COMMAND, "orders", inForce), opening)
+        assertThat(opening.update(last, bound(DefinitionSource.COMMAND, "orders", inForce))
                         .maxEntries())
                 .isEqualTo(expectedRequest);
     }

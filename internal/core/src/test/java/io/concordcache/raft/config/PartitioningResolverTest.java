@@ -3,7 +3,6 @@ package io.concordcache.raft.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.core.value.CacheDefinition;
 import java.net.URI;
 import java.util.Map;
@@ -19,7 +18,9 @@ class PartitioningResolverTest {
     private static CacheDefinition ofClient(String cache, String layer, boolean value) {
         URI uri = URI.create("concord://127.0.0.1:7800?caches." + layer + ".partitioned=" + value);
         return CacheResolver.specifiedBy(
-                Source.APPLICATION, LOADER.load(uri, PartitioningResolverTest.class.getClassLoader(), null), cache);
+                DefinitionSource.APPLICATION,
+                LOADER.load(uri, PartitioningResolverTest.class.getClassLoader(), null),
+                cache);
     }
 
     private static CacheDefinition ofServer(String cache, String layer, boolean value) {

@@ -40,7 +40,7 @@ class SettingsLoaderTest extends LoaderFixture {
     @Test
     void nothingConfiguredGivesTheDefaults() {
         ConcordSettings settings = load("concord:local");
-        assertThat(settings).isEqualTo(ConcordSettings.defaults());
+        assertThat(settings).isEqualTo(SettingsLoader.defaults());
         assertThat(settings.node()).isEqualTo(MemberSettings.memory());
         assertThat(settings.cacheSettings("any"))
                 .isEqualTo(new CacheSettings(
@@ -62,7 +62,7 @@ class SettingsLoaderTest extends LoaderFixture {
     @Test
     void aMissingUriAndMissingPropertiesMeanTheDefaults() {
         assertThat(new SettingsLoader(environment, system).load(null, LOADER, null))
-                .isEqualTo(ConcordSettings.defaults());
+                .isEqualTo(SettingsLoader.defaults());
     }
 
     @Test
@@ -73,9 +73,9 @@ class SettingsLoaderTest extends LoaderFixture {
         properties.setProperty("ssl.keystore", "/other");
         properties.put("my.app.clock", Duration.ZERO);
         properties.put(7, "seven");
-        assertThat(load("concord:local")).isEqualTo(ConcordSettings.defaults());
+        assertThat(load("concord:local")).isEqualTo(SettingsLoader.defaults());
         assertThat(new SettingsLoader(environment, system).load(null, LOADER, System.getProperties()))
-                .isEqualTo(ConcordSettings.defaults());
+                .isEqualTo(SettingsLoader.defaults());
     }
 
     @Test
@@ -425,7 +425,7 @@ class SettingsLoaderTest extends LoaderFixture {
                             .node()
                             .clusterName())
                     .isEqualTo("here");
-            assertThat(settings.load(null, loader, null)).isEqualTo(ConcordSettings.defaults());
+            assertThat(settings.load(null, loader, null)).isEqualTo(SettingsLoader.defaults());
             assertThatThrownBy(() -> settings.load(URI.create("concord:classpath:other.yaml"), loader, null))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("'other.yaml' is not on the class path");
@@ -444,7 +444,7 @@ class SettingsLoaderTest extends LoaderFixture {
         assertThatThrownBy(() -> load("concord:file:a%00b"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'a\\u0000b' is not a valid path");
-        assertThat(load(file(""))).isEqualTo(ConcordSettings.defaults());
+        assertThat(load(file(""))).isEqualTo(SettingsLoader.defaults());
     }
 
     static Stream<Arguments> contradictions() {
@@ -525,7 +525,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "CONCORD_PORT_7400_TCP_ADDR", "10.0.0.1",
                 "CONCORD_ADMIN_SERVICE_HOST", "10.0.0.2"));
         system.putAll(Map.of("java.version", "17", "concorde", "1"));
-        assertThat(load("concord:local")).isEqualTo(ConcordSettings.defaults());
+        assertThat(load("concord:local")).isEqualTo(SettingsLoader.defaults());
         environment.put("CONCORD_PORT", "7400");
         assertUnknown("concord:local", "CONCORD_PORT");
     }

@@ -197,7 +197,7 @@ public final class ClassFilter {
                 throw refused(element);
             }
             addOwner(element);
-            if (!MarshalInternals.isOfHibernateCache(element)
+            if (!HibernateCacheClasses.isOfHibernateCache(element)
                     && !WARNED.get(element).getAndSet(true)) {
                 LOG.warn(
                         "A cluster or a client would refuse what this node accepts: {}. For a single node with the"
@@ -256,7 +256,7 @@ public final class ClassFilter {
         boolean isNew = false;
         for (Class<?> type : Objects.requireNonNullElse(failure.refusedClasses, List.<Class<?>>of())) {
             // The use of hibernate-jcache has a warning of its own.
-            isNew |= !MarshalInternals.isOfHibernateCache(type)
+            isNew |= !HibernateCacheClasses.isOfHibernateCache(type)
                     && !REJECTED.get(type).getAndSet(true);
         }
         failure.isLogged |= isNew;
@@ -278,8 +278,8 @@ public final class ClassFilter {
                 .map(type -> MarshalException.printable(type.getName()))
                 .toList();
         boolean one = names.size() == 1;
-        String remedy = types.stream().anyMatch(MarshalInternals::isOfHibernateCache)
-                ? MarshalInternals.HIBERNATE_JCACHE_ADVICE
+        String remedy = types.stream().anyMatch(HibernateCacheClasses::isOfHibernateCache)
+                ? HibernateCacheClasses.HIBERNATE_JCACHE_ADVICE
                 : "if " + (one ? "it is" : "they are") + " plain data, add " + (one ? "it" : "them")
                         + " to the setting " + SETTING + " (for example " + SETTING + "=" + String.join(",", names)
                         + ")";

@@ -136,12 +136,11 @@ final class GraphWriter extends ObjectOutputStream {
      * returns 0 and the limit is enforced only on read.
      */
     private static int depth() {
-        return StackWalker.getInstance()
-                .walk(frames -> (int) frames.takeWhile(
-                                frame -> !frame.getClassName().equals(StandardMarshaller.class.getName()))
-                        .filter(frame -> frame.getMethodName().equals("writeObject0")
-                                && frame.getClassName().equals(ObjectOutputStream.class.getName()))
-                        .count());
+        return StackWalker.getInstance().walk(frames -> (int) frames.takeWhile(
+                        frame -> !frame.getClassName().equals("io.concordcache.raft.marshal.StandardMarshaller"))
+                .filter(frame -> frame.getMethodName().equals("writeObject0")
+                        && frame.getClassName().equals(ObjectOutputStream.class.getName()))
+                .count());
     }
 
     private MarshalException refuse(MarshalException e) {

@@ -5,12 +5,6 @@ import java.util.function.Consumer;
 
 /** Gives the subpackages access to package-private methods of API types, so that these do not become API. */
 public final class MarshalInternals {
-    /** Takes the place of the class filter's advice, because allowing the classes of Hibernate's own cache entries would hide the problem. */
-    public static final String HIBERNATE_JCACHE_ADVICE =
-            "hibernate-jcache locks entries only within one JVM, so with several instances it can serve stale"
-                    + " rows. Use Concord's region factory instead: add concord-hibernate-region, and set"
-                    + " hibernate.cache.region.factory_class=concord (see docs/migration.md)";
-
     private MarshalInternals() {}
 
     /** See {@link MarshalException#printable}. */
@@ -49,11 +43,6 @@ public final class MarshalInternals {
 
     public static boolean isOfValueWrite(MarshalException failure) {
         return failure.isOfValueWrite;
-    }
-
-    /** Returns whether a class is one of Hibernate's own cache keys or entries. The cache manager's one warning of hibernate-jcache covers them all. */
-    public static boolean isOfHibernateCache(Class<?> type) {
-        return type.getName().startsWith("org.hibernate.cache.");
     }
 
     public static void markAsUndeclaredType(MarshalException failure) {

@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.format.Tag;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.ModuleAccess;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
@@ -60,7 +61,7 @@ public final class RecordShape {
         this.defaults = new Object[components.length];
         this.getters = new MethodHandle[components.length];
         ObjectShape shape =
-                new ObjectShape(type, ObjectShape.declaredFields(type), member -> member.setAccessible(true));
+                new ObjectShape(type, FieldLayout.declaredFields(type), member -> member.setAccessible(true));
         MethodHandles.Lookup lookup = MethodHandles.lookup();
         for (int i = 0; i < components.length; i++) {
             defaults[i] = shape.defaultValue(i);

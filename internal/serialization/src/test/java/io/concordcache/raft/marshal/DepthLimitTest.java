@@ -3,7 +3,7 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import java.io.Serializable;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ class DepthLimitTest {
         StandardMarshaller marshaller = marshaller(StandardMarshaller.DEFAULT_MAX_DEPTH);
         onStackOf(1024, () -> {
             Object read = marshaller.unmarshal(marshaller.marshal(chain(StandardMarshaller.DEFAULT_MAX_DEPTH)));
-            assertThat(ValueTemplate.of(marshaller, read).instance()).isInstanceOf(Node.class);
+            assertThat(ValueTemplates.of(marshaller, read).instance()).isInstanceOf(Node.class);
         });
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import java.beans.PropertyChangeSupport;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -67,7 +68,7 @@ class InheritedFieldsTest {
     private static <T> List<T> hits(T value) {
         assertThat(RESULTS.findLoss(value)).isNull();
         T decoded = (T) RESULTS.unmarshal(RESULTS.marshal(value));
-        ValueTemplate template = ValueTemplate.of(RESULTS, decoded);
+        ValueTemplate template = ValueTemplates.of(RESULTS, decoded);
         return template == null ? List.of(decoded) : List.of(decoded, (T) template.instance());
     }
 

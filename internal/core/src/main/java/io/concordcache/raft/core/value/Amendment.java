@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * know amendments therefore replicates it like any other cache, and all replicas stay equal.
  *
  * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to a
- * cache with a {@link #changesRule changed rule} sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
+ * cache with a {@link #changesRule changed rule} sends the TTL explicitly. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
  */
 public final class Amendment {

@@ -6,6 +6,7 @@ import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplates;
 import io.concordcache.raft.marshal.format.CheckedEncoding;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +107,7 @@ public final class CompressingMarshaller implements Marshaller, LossDetector, Va
     /** {@inheritDoc} */
     @Override
     public @Nullable ValueTemplate template(Object decoded) {
-        return ValueTemplate.of(plain, decoded);
+        return ValueTemplates.of(plain, decoded);
     }
 
     @Override

@@ -105,7 +105,7 @@ public final class FieldCopier {
 
     /** Returns a constructor that runs no code of the class or its superclasses, or null if that is impossible. */
     public static @Nullable Constructor<?> blankConstructor(Class<?> type) {
-        ObjectShape shape = type.isRecord() ? null : FieldLayout.shapeOf(type);
+        ObjectShape shape = type.isRecord() ? null : ObjectShape.shapeOf(type);
         return shape == null ? null : shape.constructor();
     }
 
@@ -134,7 +134,7 @@ public final class FieldCopier {
 
     /** @param jdk the release whose rule for final fields applies */
     static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced, int jdk) {
-        ObjectShape shape = source instanceof Record ? null : FieldLayout.shapeOf(source.getClass());
+        ObjectShape shape = source instanceof Record ? null : ObjectShape.shapeOf(source.getClass());
         if (shape == null) {
             return null;
         }

@@ -5,7 +5,6 @@ import io.concordcache.raft.marshal.LibraryClassAllowList;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.HibernateObjects;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
-import io.concordcache.raft.marshal.inspect.ObjectShape;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -46,7 +45,7 @@ public final class OmittedFields {
         static Layout of(Class<?> type) {
             if (JsonTrees.isNode(type)) { // serialized as its JSON text
                 return new Layout(
-                        JsonTrees.isDecimal(type) ? ObjectShape.declaredFields(type) : List.of(), List.of(), true);
+                        JsonTrees.isDecimal(type) ? FieldLayout.declaredFields(type) : List.of(), List.of(), true);
             }
             FieldLayout fields = FieldLayout.of(type);
             if (LibraryClassAllowList.contains(type)) {
@@ -64,7 +63,7 @@ public final class OmittedFields {
             boolean writesItself = fields.hasWriteHook() && !fields.isOpaque();
             List<Field> omitted = new ArrayList<>();
             for (Class<?> each = type; !JdkClassAllowList.isJdk(each); each = each.getSuperclass()) {
-                for (Field field : ObjectShape.declaredFields(each)) {
+                for (Field field : FieldLayout.declaredFields(each)) {
                     boolean isHidden = !field.trySetAccessible() && !ImmutableTypes.contains(field.getType());
                     if (writesItself || isHidden || isTransient(field) || isInherited(field)) {
                         omitted.add(field);

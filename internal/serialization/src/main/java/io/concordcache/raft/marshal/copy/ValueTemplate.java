@@ -1,9 +1,6 @@
 package io.concordcache.raft.marshal.copy;
 
-import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.MarshalException;
-import io.concordcache.raft.marshal.Marshaller;
-import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.format.Tag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,25 +85,9 @@ public final class ValueTemplate {
 
     /** A marshaller that knows how its values can be shared or copied. */
     public interface Factory {
-        /** See {@link ValueTemplate#of}. */
+        /** See {@link ValueTemplates#of}. */
         @Nullable
         ValueTemplate template(Object decoded);
-    }
-
-    /**
-     * Returns the template of a value that the marshaller has just decoded and that has not been published. The caller
-     * may hand out the value afterwards.
-     *
-     * @return null if each reader must decode the value
-     */
-    public static @Nullable ValueTemplate of(Marshaller marshaller, Object decoded) {
-        if (marshaller.isImmutable(decoded.getClass())) {
-            return sharing(decoded);
-        } else if (marshaller instanceof StandardMarshaller standard) {
-            // Decoding a compact encoding is as fast as copying it.
-            return BuiltInCodec.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded, standard) : null;
-        }
-        return marshaller instanceof Factory factory ? factory.template(decoded) : null;
     }
 
     /**

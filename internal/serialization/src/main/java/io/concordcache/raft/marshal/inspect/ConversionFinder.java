@@ -48,7 +48,7 @@ public final class ConversionFinder {
         } else if (visited == null && depth > SHALLOW) {
             return TOO_DEEP;
         }
-        boolean isBean = ConversionProbe.isBean(part);
+        boolean isBean = ProbedBeans.isBean(part);
         if (!isBean && HibernateObjects.isLazy(part)) {
             return null;
         }

@@ -8,9 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,8 +33,6 @@ final class ConversionProbe {
             return new ConversionProbe(type);
         }
     };
-
-    private static final int COPIED_DEPTH = 3;
 
     /** The state of a field has a bit for each {@link Sort}, these for enum constants, and the two below. */
     private static final int CONSTANTS = 16;
@@ -88,45 +84,21 @@ final class ConversionProbe {
 
     private ConversionProbe(Class<?> type) {
         layout = FieldLayout.of(type);
-        shape = layout.isOpaque() || !hasEquals(type) ? null : FieldLayout.shapeOf(type);
+        shape = ProbedBeans.comparableShape(type);
         fields = layout.all().stream()
                 .filter(field -> !Modifier.isTransient(field.getModifiers()) || layout.hasWriteHook())
                 .filter(field -> !field.getType().isPrimitive()
                         || field.getType() == boolean.class
                         || field.getType() == char.class)
-                .filter(field -> !isGenerated(field))
+                .filter(field -> !ProbedBeans.isGenerated(field))
                 .toArray(Field[]::new);
         states = new AtomicIntegerArray(fields.length);
         isSettled = fields.length == 0;
     }
 
-    /** @param type that of a {@linkplain #isBean bean} */
+    /** @param type that of a {@linkplain ProbedBeans#isBean bean} */
     static ConversionProbe of(Class<?> type) {
         return PROBES.get(type);
-    }
-
-    /** Returns whether this is an application's object, and no container, constant or Hibernate proxy. */
-    static boolean isBean(Object part) {
-        return !JdkClassAllowList.isJdk(part.getClass())
-                && (part instanceof Record
-                        || !(part instanceof Object[]
-                                || part instanceof Enum
-                                || part instanceof Collection
-                                || part instanceof Map
-                                || HibernateObjects.isLazy(part)));
-    }
-
-    /** Such fields tie an entity to its persistence context. */
-    private static boolean isGenerated(Field field) {
-        return field.getName().startsWith("$$");
-    }
-
-    private static boolean hasEquals(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException | LinkageError e) {
-            return false;
-        }
     }
 
     /** Returns the number of fields to search; none if they all hold plain values. */
@@ -169,7 +141,7 @@ final class ConversionProbe {
             return truth ? Sort.TRUE : Sort.FALSE;
         } else if (value == null || HibernateObjects.isLazy(value)) {
             return Sort.NULL;
-        } else if (isBean(value)) {
+        } else if (ProbedBeans.isBean(value)) {
             return Sort.BEAN;
         }
         Object first = EquivalentValues.firstElement(value);
@@ -184,9 +156,9 @@ final class ConversionProbe {
                 .mapToInt(field -> sortBit(FieldLayout.get(field, bean)))
                 .toArray();
         try {
-            List<@Nullable Object> values = detachedValues(known, bean, 0);
-            Object copy = create(known, values);
-            boolean equalsCopy = copy != null && EqualsProbe.areEqual(copy, create(known, values));
+            List<@Nullable Object> values = IsolatedCopies.detachedValues(known, bean, 0);
+            Object copy = ProbedBeans.create(known, values);
+            boolean equalsCopy = copy != null && EqualsProbe.areEqual(copy, ProbedBeans.create(known, values));
             for (int i = 0; equalsCopy && i < fields.length; i++) {
                 sorts[i] |= probeField(known, values, known.fields().indexOf(fields[i]));
             }
@@ -234,7 +206,7 @@ final class ConversionProbe {
         Object other = value instanceof String text
                 ? "1" + text
                 : Variants.differentValue(value, shape.fields().get(field).getType());
-        Object original = create(shape, values);
+        Object original = ProbedBeans.create(shape, values);
         return original != null && EqualsProbe.ignoresChange(original, shape, values, field, other);
     }
 
@@ -262,9 +234,9 @@ final class ConversionProbe {
     }
 
     private boolean isConverted(ObjectShape known, List<@Nullable Object> values, int field, EquivalentValues each) {
-        Object one = create(known, EqualsProbe.replaced(values, field, each.one()));
-        Object equivalent = create(known, EqualsProbe.replaced(values, field, each.equivalent()));
-        Object different = create(known, EqualsProbe.replaced(values, field, each.different()));
+        Object one = ProbedBeans.create(known, EqualsProbe.replaced(values, field, each.one()));
+        Object equivalent = ProbedBeans.create(known, EqualsProbe.replaced(values, field, each.equivalent()));
+        Object different = ProbedBeans.create(known, EqualsProbe.replaced(values, field, each.different()));
         return one != null
                 && equivalent != null
                 && EqualsProbe.holds(() -> !Objects.deepEquals( // a record's constructor may have normalized them
@@ -288,34 +260,5 @@ final class ConversionProbe {
             out.writeObject(object);
         }
         return bytes.toByteArray();
-    }
-
-    /** Reads the fields, and copies nested beans, so that {@code equals} neither fills a lazy field of the key nor loads an association. */
-    static List<@Nullable Object> detachedValues(ObjectShape shape, Object bean, int depth) {
-        if (shape.type().isRecord()) {
-            return IsolatedCopies.ofFields(shape, bean, depth);
-        }
-        List<@Nullable Object> values = new ArrayList<>();
-        for (Field field : shape.fields()) {
-            Object value = FieldLayout.get(field, bean);
-            if (value != null && (HibernateObjects.isLazy(value) || isGenerated(field))) {
-                value = null;
-            } else if (value != null && depth < COPIED_DEPTH && isBean(value)) {
-                ObjectShape nested = of(value.getClass()).shape;
-                Object copy = nested == null ? null : create(nested, detachedValues(nested, value, depth + 1));
-                value = copy == null ? value : copy;
-            }
-            values.add(value);
-        }
-        return values;
-    }
-
-    /** Returns null if the class rejects the values. */
-    static @Nullable Object create(ObjectShape shape, List<@Nullable Object> values) {
-        try {
-            return shape.tryCreate(values, Runtime.version().feature());
-        } catch (RuntimeException e) {
-            return null;
-        }
     }
 }

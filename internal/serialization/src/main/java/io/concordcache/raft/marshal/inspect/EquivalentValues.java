@@ -118,7 +118,7 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
 
     /** The owner's {@code equals} may also convert the elements of a container, or the fields of a bean. */
     private static Stream<EquivalentValues> ofParts(Object value, int depth) {
-        if (ConversionProbe.isBean(value)) {
+        if (ProbedBeans.isBean(value)) {
             return ofFields(value, depth);
         } else if (value instanceof Map<?, ?> map) {
             Map.Entry<?, ?> first = map.entrySet().stream().findFirst().orElse(null);
@@ -166,18 +166,18 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
     }
 
     private static Stream<EquivalentValues> ofFields(Object bean, int depth) {
-        ObjectShape shape = FieldLayout.shapeOf(bean.getClass());
+        ObjectShape shape = ObjectShape.shapeOf(bean.getClass());
         if (shape == null) {
             return Stream.empty();
         }
-        List<@Nullable Object> values = ConversionProbe.detachedValues(shape, bean, depth);
+        List<@Nullable Object> values = IsolatedCopies.detachedValues(shape, bean, depth);
         return IntStream.range(0, values.size())
                 .boxed()
                 .flatMap(i -> within(
                         values.get(i),
                         shape.fields().get(i).getType(),
                         depth,
-                        value -> ConversionProbe.create(shape, EqualsProbe.replaced(values, i, value))));
+                        value -> ProbedBeans.create(shape, EqualsProbe.replaced(values, i, value))));
     }
 
     /** Omits values that equal each other or have been normalized: that is the doing of their own class, and not of its owner. */

@@ -6,9 +6,10 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,19 +21,6 @@ public final class FieldLayout {
         @Override
         protected FieldLayout computeValue(Class<?> type) {
             return new FieldLayout(type);
-        }
-    };
-
-    private static final ClassValue<Optional<ObjectShape>> SHAPES = new ClassValue<>() {
-        @Override
-        protected Optional<ObjectShape> computeValue(Class<?> type) {
-            ModuleAccess.request(type);
-            try {
-                List<Field> fields = type.isRecord() ? ObjectShape.declaredFields(type) : of(type).all;
-                return Optional.of(new ObjectShape(type, fields, member -> member.setAccessible(true)));
-            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-                return Optional.empty();
-            }
         }
     };
 
@@ -69,13 +57,6 @@ public final class FieldLayout {
         return LAYOUTS.get(type);
     }
 
-    /** Returns the cached shape with {@link #all} fields, or null for a JDK class and if no instance can be created. */
-    public static @Nullable ObjectShape shapeOf(Class<?> type) {
-        return Modifier.isAbstract(type.getModifiers()) || JdkClassAllowList.isJdk(type)
-                ? null
-                : SHAPES.get(type).orElse(null);
-    }
-
     private void addHooks(Class<?> owner) {
         hasWriteReplace |= FieldTypes.declares(owner, "writeReplace");
         hasWriteHook |= FieldTypes.declares(owner, "writeObject", ObjectOutputStream.class) || hasWriteReplace;
@@ -90,7 +71,7 @@ public final class FieldLayout {
 
     private void addFields(Class<?> owner, boolean isSerialized) {
         ModuleAccess.request(owner);
-        for (Field field : ObjectShape.declaredFields(owner)) {
+        for (Field field : declaredFields(owner)) {
             if (JdkClassAllowList.isJdk(owner) || !field.trySetAccessible()) {
                 isOpaque = true;
             } else {
@@ -161,5 +142,18 @@ public final class FieldLayout {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("field is unexpectedly inaccessible: " + field, e);
         }
+    }
+
+    /** Returns the instance fields that a class itself declares; for a record, in the order of its components. */
+    public static List<Field> declaredFields(Class<?> owner) {
+        List<Field> fields = Arrays.stream(owner.getDeclaredFields())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .toList();
+        return owner.isRecord()
+                ? Arrays.stream(owner.getRecordComponents())
+                        .map(RecordComponent::getName)
+                        .flatMap(name -> fields.stream().filter(field -> name.equals(field.getName())))
+                        .toList()
+                : fields;
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal.inspect;
 import java.io.File;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies the parts of a key for a record's constructor, which may change them. A copy shares nothing mutable with the original, and may be incomplete. */
 final class IsolatedCopies {
+    private static final int COPIED_DEPTH = 3;
     private static final int MAX_DEPTH = 4;
     private static final int MAX_ELEMENTS = 8;
 
@@ -74,9 +76,9 @@ final class IsolatedCopies {
 
     @SuppressWarnings("JavaUtilDate") // applications use Date fields
     private static @Nullable Object copy(Object value, int depth) {
-        if (ConversionProbe.isBean(value)) {
-            ObjectShape shape = FieldLayout.shapeOf(value.getClass());
-            return shape == null ? null : ConversionProbe.create(shape, ofFields(shape, value, depth));
+        if (ProbedBeans.isBean(value)) {
+            ObjectShape shape = ObjectShape.shapeOf(value.getClass());
+            return shape == null ? null : ProbedBeans.create(shape, ofFields(shape, value, depth));
         } else if (value instanceof EnumSet<?> constants) {
             return constants.clone();
         } else if (value instanceof Collection<?> collection) {
@@ -100,5 +102,26 @@ final class IsolatedCopies {
             return Optional.ofNullable(of(optional.orElse(null), depth + 1));
         }
         return value instanceof Date date ? date.clone() : null;
+    }
+
+    /** Reads the fields, and copies nested beans, so that {@code equals} neither fills a lazy field of the key nor loads an association. */
+    static List<@Nullable Object> detachedValues(ObjectShape shape, Object bean, int depth) {
+        if (shape.type().isRecord()) {
+            return ofFields(shape, bean, depth);
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        for (Field field : shape.fields()) {
+            Object value = FieldLayout.get(field, bean);
+            if (value != null && (HibernateObjects.isLazy(value) || ProbedBeans.isGenerated(field))) {
+                value = null;
+            } else if (value != null && depth < COPIED_DEPTH && ProbedBeans.isBean(value)) {
+                ObjectShape nested = ProbedBeans.comparableShape(value.getClass());
+                Object copy =
+                        nested == null ? null : ProbedBeans.create(nested, detachedValues(nested, value, depth + 1));
+                value = copy == null ? value : copy;
+            }
+            values.add(value);
+        }
+        return values;
     }
 }

@@ -5,12 +5,11 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +18,20 @@ import org.jspecify.annotations.Nullable;
  * constructor, except that of a record. Immutable.
  */
 public final class ObjectShape {
+    private static final ClassValue<Optional<ObjectShape>> SHAPES = new ClassValue<>() {
+        @Override
+        protected Optional<ObjectShape> computeValue(Class<?> type) {
+            ModuleAccess.request(type);
+            try {
+                List<Field> fields = type.isRecord()
+                        ? FieldLayout.declaredFields(type)
+                        : FieldLayout.of(type).all();
+                return Optional.of(new ObjectShape(type, fields, member -> member.setAccessible(true)));
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+                return Optional.empty();
+            }
+        }
+    };
     private final Class<?> type;
     private final List<Field> fields;
     private final Constructor<?> constructor;
@@ -26,7 +39,7 @@ public final class ObjectShape {
     /**
      * Creates the shape of a concrete class.
      *
-     * @param fields for a record, its {@link #declaredFields}
+     * @param fields for a record, its {@link FieldLayout#declaredFields}
      * @param access makes a member accessible; the caller does that, since a package may be open to its module only
      */
     public ObjectShape(Class<?> type, List<Field> fields, Consumer<AccessibleObject> access)
@@ -41,19 +54,6 @@ public final class ObjectShape {
         } else {
             constructor = SerialAccess.constructor(type, Object.class.getConstructor());
         }
-    }
-
-    /** Returns the instance fields that a class itself declares; for a record, in the order of its components. */
-    public static List<Field> declaredFields(Class<?> owner) {
-        List<Field> fields = Arrays.stream(owner.getDeclaredFields())
-                .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                .toList();
-        return owner.isRecord()
-                ? Arrays.stream(owner.getRecordComponents())
-                        .map(RecordComponent::getName)
-                        .flatMap(name -> fields.stream().filter(field -> name.equals(field.getName())))
-                        .toList()
-                : fields;
     }
 
     public Class<?> type() {
@@ -156,5 +156,12 @@ public final class ObjectShape {
             }
         }
         return instance;
+    }
+
+    /** Returns the cached shape with {@link FieldLayout#all} fields, or null for a JDK class and if no instance can be created. */
+    public static @Nullable ObjectShape shapeOf(Class<?> type) {
+        return Modifier.isAbstract(type.getModifiers()) || JdkClassAllowList.isJdk(type)
+                ? null
+                : SHAPES.get(type).orElse(null);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal.key;
 
+import io.concordcache.raft.marshal.HibernateCacheClasses;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * {@code equals} with an identical copy, and with copies that each differ in one field.
  */
 final class KeyEqualityCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyMarshaller.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.concordcache.raft.marshal.key.KeyMarshaller");
 
     private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
         @Override
@@ -32,7 +33,7 @@ final class KeyEqualityCheck {
             return new AtomicBoolean(type.isArray()
                     || type.isEnum()
                     || JdkClassAllowList.isJdk(type)
-                    || MarshalInternals.isOfHibernateCache(type));
+                    || HibernateCacheClasses.isOfHibernateCache(type));
         }
     };
 
@@ -104,7 +105,7 @@ final class KeyEqualityCheck {
     }
 
     private static List<String> ignoredFields(Object key, Object copy) {
-        ObjectShape shape = FieldLayout.shapeOf(copy.getClass());
+        ObjectShape shape = ObjectShape.shapeOf(copy.getClass());
         List<String> ignored = new ArrayList<>();
         if (shape != null) {
             for (Field field : FieldLayout.of(copy.getClass()).serialized()) {

@@ -47,7 +47,7 @@ class ValueTemplateTest {
             ClassFilter.of(FilterMode.OFF, List.of()), getClass().getClassLoader());
 
     private ValueTemplate template(Object value) {
-        return ValueTemplate.of(marshaller, marshaller.unmarshal(marshaller.marshal(value)));
+        return ValueTemplates.of(marshaller, marshaller.unmarshal(marshaller.marshal(value)));
     }
 
     @Test
@@ -57,7 +57,7 @@ class ValueTemplateTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             byte[] bytes = marshaller.marshal(RandomGraph.of(seed));
             Object original = marshaller.unmarshal(bytes);
-            ValueTemplate template = ValueTemplate.of(marshaller, original);
+            ValueTemplate template = ValueTemplates.of(marshaller, original);
             if (template == null) {
                 continue;
             }
