@@ -60,7 +60,7 @@ public enum Canary {
             CanaryScenario.clientFault(Fault.Kind.CUT_CLIENT, ReadLeaseOption.LONG)),
     /** A write is acknowledged before all lease holders have it: the leader skips its loop over them. */
     NO_LEASE_WAIT(
-            Map.of("io/concordcache/raft/lease/ReadLeases", List.of("stabilize/hasNext")),
+            Map.of("io/concordcache/raft/lease/LeaseHolders", List.of("lowest/hasNext")),
             CanaryScenario.memberFault(Fault.Kind.CUT_FOLLOWER, ReadLeaseOption.LONG)),
     /** A follower acknowledges entries whose write has failed. */
     EARLY_ANSWER(
