@@ -28,12 +28,13 @@ final class RoutineBody {
         this.schemas = schemas;
         for (SqlTokens code : source.readings()) {
             addScript(code);
-            if (runsStrings(code)) {
-                for (int i = 0; i < code.size(); i++) {
-                    // Other languages have their strings in double quotes.
-                    if (code.is(i, SqlTokens.Kind.STRING) || code.isQuotedName(i)) {
-                        addScript(SqlText.guess(code.content(i)));
-                    }
+            boolean runsStrings = runsStrings(code);
+            for (int i = 0; i < code.size(); i++) {
+                // Other languages have their strings in double quotes, and dollar quotes usually hold code.
+                if (code.isQuotedName(i)
+                        || (code.is(i, SqlTokens.Kind.STRING)
+                                && (runsStrings || code.text(i).startsWith("$")))) {
+                    addScript(SqlText.guess(code.content(i)));
                 }
             }
         }

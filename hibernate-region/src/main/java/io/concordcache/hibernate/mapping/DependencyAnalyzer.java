@@ -2,6 +2,7 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.mapping.Dependency.Use;
+import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -320,7 +321,9 @@ final class DependencyAnalyzer {
 
     /** Returns null if the query may read any column. */
     private @Nullable Set<String> columnsOf(String query) {
-        return Bindings.read(metadata, query).may(DependencyAnalyzer::selectsAllColumns) ? null : SqlNames.words(query);
+        boolean readsAll = Bindings.read(metadata, query).may(DependencyAnalyzer::selectsAllColumns)
+                || selectsAllColumns(SqlText.guess(query)); // a function may run a string
+        return readsAll ? null : SqlNames.words(query);
     }
 
     private static boolean selectsAllColumns(SqlTokens query) {

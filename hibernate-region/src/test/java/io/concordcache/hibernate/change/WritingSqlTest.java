@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WritingSqlTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            select count(*), 'archive()' from t where a like ? escape '\\' | false
+            select query_to_xml('select archive()', true, true, '')       | true
+            select count(*), 'archive' from t   where a like ? escape '\\' | false
             insert into t values (1) on conflict do nothing               | false
             select app.Archive (1)                                        | true
             select archive /* all */ (1)                                  | true

@@ -53,6 +53,7 @@ class SqlTextTest {
             select 1 from c for update nowait; raise 'update d'; truncate table a -- delete from e | UPDATE:a
             execute 'delete from a where id = $1' using old.id; perform app.helper(1)              | DELETE:a UPDATE:m
             raise $$it's$$; delete from a; raise E'it\\'s'; do $x$ begin truncate b; end $x$       | DELETE:a UPDATE:b
+            spi_exec_query("update a set x = 1"); run($q$delete from b$q$)                        | UPDATE:a DELETE:b
             plpy.execute("insert into a(" + columns) # it's Python                                | INSERT:a
             """)
     void theTablesThatATriggerWrites(String source, String writes) {

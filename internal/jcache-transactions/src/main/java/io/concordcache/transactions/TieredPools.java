@@ -27,7 +27,7 @@ public final class TieredPools {
      * @param maxThreads the size of each pool
      */
     public TieredPools(String subject, int maxThreads, Duration keepAlive, ThreadFactory factory) {
-        for (int tier = 0; tier < TIERS; tier++) {
+        for (int tier = 0; tier <= TIERS; tier++) {
             int next = Math.min(tier + 1, TIERS - 1);
             OffloadExecutor pool = new OffloadExecutor(
                     maxThreads,
@@ -45,6 +45,11 @@ public final class TieredPools {
     public Executor forCurrentThread() {
         Integer tier = NEXT_TIER.get();
         return watchedPools.get(tier == null ? 0 : tier);
+    }
+
+    /** Returns a further pool for steps that wait for no other call, and which callers of any tier may therefore wait for. */
+    public Executor forIndependentSteps() {
+        return watchedPools.get(TIERS);
     }
 
     /** Makes threads end as soon as they are idle. Later tasks still run. */

@@ -387,6 +387,7 @@ final class MemberComponents {
     }
 
     private Map<String, String> releases() {
+        consistency.checkLinearizableRead(settings.operationTimeout());
         return admin == null
                 ? Map.of()
                 : admin.releases(otherMembers().stream().map(Member::id).toList());

@@ -134,12 +134,10 @@ final class MemberLifecycle implements ExitHook.Task {
         components.commit.start();
         components.lockLanes.start();
         components.backgroundCommit.start();
-        if (cluster == null || !needsOperatorToAdd(cluster)) {
-            if (!awaitLevel(isNew)) {
-                return false;
-            }
-            repeat(components.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
+        if ((cluster == null || !needsOperatorToAdd(cluster)) && !awaitLevel(isNew)) {
+            return false;
         }
+        repeat(this::reconcileLevel, FeatureLevelReconciler.INTERVAL_MILLIS);
         repeat(
                 components.snapshots::snapshotIfIdle,
                 components.settings.snapshots().interval().toMillis());
@@ -270,6 +268,12 @@ final class MemberLifecycle implements ExitHook.Task {
         }
         components.statusReporter.setStartProgress(null);
         return true;
+    }
+
+    private void reconcileLevel() {
+        if (components.statusReporter.leader() != null) {
+            components.levelReconciler.reconcile();
+        }
     }
 
     private StartException notServed(StartDeadline deadline, String why) {

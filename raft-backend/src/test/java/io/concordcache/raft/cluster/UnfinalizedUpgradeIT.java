@@ -81,9 +81,12 @@ class UnfinalizedUpgradeIT {
     }
 
     private CompletableFuture<MemberStore> upgrade(int index) {
-        Member member = members.get(index);
+        return upgrade(new ClusterSettings(members.get(index), members, false));
+    }
+
+    private CompletableFuture<MemberStore> upgrade(ClusterSettings cluster) {
         MemberSettings settings = MemberSettings.member(
-                Durability.DISK, directory.resolve(member.id()), new ClusterSettings(member, members, false));
+                Durability.DISK, directory.resolve(cluster.self().id()), cluster);
         return CompletableFuture.supplyAsync(
                 () -> MemberStore.start(settings, upgraded::add), task -> new Thread(task).start());
     }
@@ -122,6 +125,20 @@ class UnfinalizedUpgradeIT {
         try (ClientStore store = ClientStore.connect(client)) {
             assertServes(store);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aStoppedClusterRisesAlthoughItsMembersStillHaveTheSettingJoin() {
+        Child.killAll(servers);
+
+        List<CompletableFuture<MemberStore>> started = members.stream()
+                .map(member -> upgrade(new ClusterSettings(member, members, true)))
+                .toList();
+
+        await().atMost(Duration.ofSeconds(25))
+                .ignoreExceptions()
+                .untilAsserted(() -> started.forEach(store -> assertServes(store.join())));
     }
 
     @Test

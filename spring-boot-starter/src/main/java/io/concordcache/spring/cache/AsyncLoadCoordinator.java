@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 
@@ -34,7 +35,7 @@ final class AsyncLoadCoordinator {
      * One call.
      *
      * @param isRolledBack tells afterwards whether the value is from a transaction that did not commit
-     * @param executor runs its blocking steps
+     * @param offload returns the executor of a blocking step, which is the given pool or the current thread
      * @param onStoreFailure receives the value and the failure if a loaded value could not be stored; may throw
      */
     record Call(
@@ -43,10 +44,11 @@ final class AsyncLoadCoordinator {
             @Nullable CacheTransaction transaction,
             @Nullable Duration readTimeout,
             BooleanSupplier isRolledBack,
-            Executor executor,
+            Executor pool,
+            UnaryOperator<Executor> offload,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {
         Call withKey(Object copy) {
-            return new Call(copy, loader, transaction, readTimeout, isRolledBack, executor, onStoreFailure);
+            return new Call(copy, loader, transaction, readTimeout, isRolledBack, pool, offload, onStoreFailure);
         }
     }
 
@@ -72,7 +74,7 @@ final class AsyncLoadCoordinator {
 
     /** The cached or loaded value. */
     CompletableFuture<@Nullable Object> retrieve(Call call) {
-        return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call));
+        return AsyncLoadCoordinator.<@Nullable Object>compose(call.offload.apply(call.pool), () -> attempt(call));
     }
 
     private CompletableFuture<@Nullable Object> attempt(Call call) {
@@ -112,6 +114,7 @@ final class AsyncLoadCoordinator {
                         cache.pool());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
     private CompletableFuture<@Nullable Object> runLoader(Call call, Flight<GuardedLoad> mine) {
         CompletableFuture<?> loading;
         try {
@@ -134,7 +137,16 @@ final class AsyncLoadCoordinator {
                         mine.complete(Causes.of(failure) instanceof CancellationException ? null : loading, null);
                     }
                 })
-                .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
+                .<@Nullable Object>thenCompose(value -> storeApart(call, mine, value));
+    }
+
+    /** The loaders that fill the call's pool may wait for this load, so another pool ends it. That pool must not run the caller's stages. */
+    private CompletableFuture<@Nullable Object> storeApart(
+            Call call, Flight<GuardedLoad> mine, @Nullable Object value) {
+        CompletableFuture<@Nullable Object> stored = CompletableFuture.<@Nullable Object>supplyAsync(
+                () -> store(call, mine, value), call.offload.apply(cache.storePool()));
+        return stored.whenCompleteAsync(
+                (same, failure) -> {}, stored.isDone() ? call.offload.apply(call.pool) : call.pool);
     }
 
     private @Nullable Object store(Call call, Flight<GuardedLoad> mine, @Nullable Object value) {

@@ -289,7 +289,8 @@ final class InvocationCacheView implements Cache {
                 cache.transaction(),
                 errors.readTimeout(),
                 this::isRolledBack,
-                EventLoops.offloadingTo(pool),
+                pool,
+                EventLoops::offloadingTo,
                 (value, failure) -> storeFailed(key, value, failure)));
         var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
         return AsyncLoadCoordinator.compose(

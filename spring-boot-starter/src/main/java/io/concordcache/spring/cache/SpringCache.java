@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.jcache.JCacheCache;
@@ -94,6 +95,10 @@ final class SpringCache extends JCacheCache {
     /** Returns the pool for a call that the current thread makes. */
     Executor pool() {
         return pools.forCurrentThread();
+    }
+
+    Executor storePool() {
+        return pools.forIndependentSteps();
     }
 
     @Nullable
@@ -244,7 +249,14 @@ final class SpringCache extends JCacheCache {
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
-                copyKey(key), valueLoader, transaction(), null, () -> false, pool(), (value, failure) -> {
+                copyKey(key),
+                valueLoader,
+                transaction(),
+                null,
+                () -> false,
+                pool(),
+                UnaryOperator.identity(),
+                (value, failure) -> {
                     throw failure;
                 }));
     }

@@ -25,11 +25,12 @@ public final class FeatureLevelReconciler {
     private final IntConsumer request;
     private final Supplier<Map<String, String>> releases;
     private final AtomicBoolean isRequesting = new AtomicBoolean();
+    private volatile String logged = "";
 
     /**
      * @param setting as {@link MemberSettings#featureLevel}
      * @param request makes the leader raise the level; blocks
-     * @param releases returns the releases of the members that respond, by id; blocks
+     * @param releases brings this member up to date, and returns the releases of the members that respond, by id; blocks
      */
     public FeatureLevelReconciler(
             int setting, IntSupplier level, IntConsumer request, Supplier<Map<String, String>> releases) {
@@ -52,7 +53,11 @@ public final class FeatureLevelReconciler {
      */
     public @Nullable String raiseForStart(boolean isNew) {
         try {
-            String refusal = isNew ? null : FeatureLevelPolicy.rollingUpgradeRefusal(level.getAsInt(), releases.get());
+            Map<String, String> running = isNew ? Map.of() : releases.get();
+            if (mayServe()) {
+                return null;
+            }
+            String refusal = FeatureLevelPolicy.rollingUpgradeRefusal(level.getAsInt(), running);
             if (refusal == null) {
                 request.accept(
                         isNew && setting == MemberSettings.AUTO_LEVEL ? FeatureLevel.LATEST : FeatureLevel.MINIMUM);
@@ -63,18 +68,26 @@ public final class FeatureLevelReconciler {
         }
     }
 
-    /** Requests the level in the settings, if the store is below it. Does not block. */
+    /** Requests a missing level: the minimum, for which a member with the setting {@code join} has not waited, or that in the settings. Does not block. */
     public void reconcile() {
-        if (level.getAsInt() < setting && isRequesting.compareAndSet(false, true)) {
+        if (level.getAsInt() < Math.max(setting, FeatureLevel.MINIMUM) && isRequesting.compareAndSet(false, true)) {
             StoreThreads.daemon("concord-feature-level")
-                    .newThread(this::requestSetting)
+                    .newThread(this::requestMissingLevel)
                     .start();
         }
     }
 
-    private void requestSetting() {
+    private void requestMissingLevel() {
         try {
-            request.accept(setting);
+            if (mayServe()) {
+                request.accept(setting);
+                return;
+            }
+            String obstacle = raiseForStart(false);
+            if (obstacle != null && !obstacle.equals(logged)) {
+                LOG.warn("This member cannot serve all calls: {}", obstacle);
+                logged = obstacle;
+            }
         } catch (StoreException e) {
             LOG.debug("The feature level cannot be raised yet", e);
         } finally {
