@@ -106,15 +106,15 @@ public final class SqlText {
     private Set<String> wordsOf(SqlTokens tokens) {
         Set<String> words = new HashSet<>();
         Matcher between = WORD.matcher(sql);
-        int end = 0;
+        int gap = 0;
         for (int i = 0; i < tokens.size(); i++) {
             if (tokens.isName(i)) {
-                addWords(between.region(end, tokens.start(i)), words);
+                addWords(between.region(gap, tokens.start(i)), words);
                 words.add(tokens.text(i));
-                end = tokens.end(i);
+                gap = tokens.end(i);
             }
         }
-        addWords(between.region(end, sql.length()), words);
+        addWords(between.region(gap, sql.length()), words);
         return words;
     }
 

@@ -122,7 +122,7 @@ public final class CacheUpdate {
                 }
                 BooleanSupplier next = client.watchAbsence(key);
                 boolean holds = client.tryWrites(
-                                List.of(write(key, unchangedSince(key, stamp), new Mutation.Touch(Expiry.BY_RULE))))
+                                List.of(write(key, unchangedSince(stamp), new Mutation.Touch(Expiry.BY_RULE))))
                         .get(0)
                         .held();
                 isUntouched = holds ? next : () -> false;
@@ -136,7 +136,7 @@ public final class CacheUpdate {
     }
 
     private Command.Write put(Bytes key, Fill fill) {
-        return write(key, unchangedSince(key, fill.stamp), new Mutation.Put(fill.value, expiry.forCreation()));
+        return write(key, unchangedSince(fill.stamp), new Mutation.Put(fill.value, expiry.forCreation()));
     }
 
     /** Stores values one by one, so that a rejection affects no other, and keeps them. Returns how many it stored. */
@@ -244,7 +244,7 @@ public final class CacheUpdate {
     }
 
     /** Returns the condition that nobody else has changed a key after a load timestamp. */
-    private Condition unchangedSince(Bytes key, long stamp) {
+    private Condition unchangedSince(long stamp) {
         return new Condition.AbsentUnderSoftLock(stamp, id);
     }
 

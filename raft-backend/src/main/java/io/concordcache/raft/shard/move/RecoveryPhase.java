@@ -67,7 +67,7 @@ final class RecoveryPhase {
         boolean changed = false;
         for (Topology.Shard shard : view.reachable()) {
             for (ShardState.PartitionState orphan : view.orphans(shard.id())) {
-                Outcome.Status status = restore(shard, orphan);
+                Outcome.Status status = restore(orphan);
                 if (status == Outcome.Status.FAILED
                         && orphan.entries() > 0
                         && !view.topology().repair()) {
@@ -87,7 +87,7 @@ final class RecoveryPhase {
         return changed;
     }
 
-    private Outcome.Status restore(Topology.Shard shard, ShardState.PartitionState orphan) {
+    private Outcome.Status restore(ShardState.PartitionState orphan) {
         Partition bounds = orphan.partition();
         ShardCommand.Define partition =
                 new ShardCommand.Define(epoch, orphan.info(), bounds.maxEntries(), bounds.maxBytes());
