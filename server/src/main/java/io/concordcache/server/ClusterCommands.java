@@ -142,7 +142,7 @@ final class ClusterCommands {
             name = "finalize",
             description = {
                 "Raises the feature level to the newest, which turns on the features that older members could not replicate.",
-                "All members must be running the new release. They cannot be rolled back afterwards."
+                "All members must be running. Afterwards, they cannot be rolled back to a release that lacks the level."
             },
             footerHeading = "%nExamples:%n",
             footer = "  concord upgrade finalize --yes")
@@ -153,7 +153,7 @@ final class ClusterCommands {
         @Override
         public Integer call() {
             confirmation.confirm(
-                    "raise the feature level; no member can be rolled back to an older release afterwards");
+                    "raise the feature level to " + FeatureLevel.LATEST + ", which releases before 0.5.0 cannot read");
             return super.call();
         }
 

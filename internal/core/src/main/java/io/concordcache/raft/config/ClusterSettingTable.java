@@ -211,7 +211,7 @@ final class ClusterSettingTable {
                             .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
                     (long) MemberSettings.AUTO_LEVEL,
                     "The feature level to which Concord raises the store as soon as all members support it. With"
-                            + " `auto`, a new store starts at the newest level. An existing store rises to level 4 by itself,"
+                            + " `auto`, a new store starts at the newest level. An existing store rises to level 4 once all running members are upgraded,"
                             + " and further only when you run `concord upgrade finalize`. The level never decreases.")
             .onlyFor(STORES);
 

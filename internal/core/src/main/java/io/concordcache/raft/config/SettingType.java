@@ -149,7 +149,13 @@ record SettingType<T>(
     }
 
     static SettingType<Long> count(String unit, long min, long max) {
-        return between(unit, "a plain number such as 10000", min, max, SettingType::parseCount, n -> Long.toString(n));
+        return between(
+                unit,
+                "a plain number such as " + Math.min(max, 10_000),
+                min,
+                max,
+                SettingType::parseCount,
+                n -> Long.toString(n));
     }
 
     static SettingType<Boolean> bool() {
@@ -276,7 +282,7 @@ record SettingType<T>(
 
     private static <T extends Comparable<T>> SettingType<T> between(
             String unit, String forms, T min, T max, Function<String, T> parser, Function<T, String> printer) {
-        String range = printer.apply(min) + " to " + printer.apply(max);
+        String range = printer.apply(min) + (min.equals(max) ? "" : " to " + printer.apply(max));
         return of(
                 unit,
                 range,

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
@@ -29,7 +30,10 @@ public final class TextFile {
      * replacement characters, so check every part that is not a comment with {@link #isDecoded}.
      */
     public static String decode(byte[] bytes) {
-        try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+        // The reader would pad an empty UTF-16LE file with zeros, and take it for UTF-32.
+        byte[] padded = Arrays.copyOf(bytes, bytes.length + 1);
+        padded[bytes.length] = '\n';
+        try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(padded))) {
             var unused = reader.read(new char[0]); // reads the mark only; more would throw on such a comment
             return new String(bytes, reader.getEncoding()).replaceFirst("^\uFEFF", "");
         } catch (IOException e) {

@@ -115,6 +115,8 @@ class SettingsLoaderTest extends LoaderFixture {
             String text = "# größer\r\ncluster.name: wide\r\n";
             Files.write(directory.resolve("concord.yaml"), ("\uFEFF" + text).getBytes(encoding));
             assertThat(load(uri).node().clusterName()).isEqualTo("wide");
+            Files.write(directory.resolve("concord.yaml"), "\uFEFF".getBytes(encoding));
+            assertThat(load(uri).node().clusterName()).as("an empty file").isEqualTo("concord");
             Files.write(directory.resolve("concord.yaml"), text.getBytes(encoding));
             assertThatThrownBy(() -> load(uri))
                     .as("without a byte order mark")
