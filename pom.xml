@@ -65,7 +65,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Tags of the tests outside the default tier; see "Test tiers" in docs/testing.md. -->
     <test.excluded>slow,system,long</test.excluded>
     <!-- Simulations and fuzzers try this fraction of their seeds (SampleSize). -->
@@ -166,92 +166,91 @@
     </api>
 
     <!-- The one place for versions. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <cache-api.version>1.1.1</cache-api.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <!-- the last version for Java 17 -->
-    <derby.version>10.16.1.1</derby.version>
+    <derby.version>10.17.1.0</derby.version>
     <ehcache.version>3.12.0</ehcache.version>
     <lincheck.version>3.7</lincheck.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <gson.version>2.15.0</gson.version>
     <hamcrest.version>3.0</hamcrest.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <hazelcast-hibernate.version>5.2.0</hazelcast-hibernate.version>
-    <h2.version>2.4.240</h2.version>
-    <hibernate.version>7.4.13.Final</hibernate.version>
+    <h2.version>2.6.260</h2.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <!-- the oldest supported version; classes compiled against the newer one are tested with it -->
-    <hibernate.oldest.version>6.6.53.Final</hibernate.oldest.version>
+    <hibernate.oldest.version>6.6.59.Final</hibernate.oldest.version>
     <!-- a beta of the next major version, tested in the same way -->
     <hibernate.preview.version>8.0.0.Beta1</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <infinispan.version>16.0.7</infinispan.version>
     <infinispan-annotations.version>16.0.9</infinispan-annotations.version>
-    <jackson2.version>2.22.4</jackson2.version>
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jakartaee.version>10.0.0</jakartaee.version>
     <jakarta-cdi.version>4.1.0</jakarta-cdi.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
-    <jakarta-xml-bind.version>4.0.5</jakarta-xml-bind.version>
+    <jakarta-xml-bind.version>4.0.6</jakarta-xml-bind.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <junit4.version>4.13.2</junit4.version>
-    <kotlin-compiler.version>2.2.21</kotlin-compiler.version>
+    <kotlin-compiler.version>2.5.0</kotlin-compiler.version>
     <kryo.version>5.7.1</kryo.version>
-    <log4j.version>2.25.1</log4j.version>
-    <logback.version>1.5.18</logback.version>
-    <lz4.version>1.14.1</lz4.version>
-    <mariadb.version>3.5.11</mariadb.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <microprofile-config.version>3.1</microprofile-config.version>
-    <microprofile-health.version>4.0.1</microprofile-health.version>
+    <log4j.version>2.26.1</log4j.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <microprofile-config.version>3.1.3</microprofile-config.version>
+    <microprofile-health.version>4.0.2</microprofile-health.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
     <mysql.version>26.10.0</mysql.version>
-    <narayana.version>7.3.3.Final</narayana.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <openfeature.version>1.22.0</openfeature.version>
+    <narayana.version>7.3.4.Final</narayana.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <openfeature.version>1.23.0</openfeature.version>
     <openliberty.version>26.0.0.3</openliberty.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <openwebbeans.version>4.0.3</openwebbeans.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <openwebbeans.version>4.1.1</openwebbeans.version>
     <palantir.version>2.103.0</palantir.version>
-    <payara.version>6.2025.10</payara.version>
+    <payara.version>7.2026.12</payara.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.55.0</playwright.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <playwright.version>1.66.1</playwright.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <progressbar.version>0.10.2</progressbar.version>
     <quarkus.version>3.33.2</quarkus.version>
-    <mutiny.version>3.1.1</mutiny.version>
+    <mutiny.version>3.3.2</mutiny.version>
     <vertx.version>4.5.27</vertx.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <redisson-hibernate.version>4.2.0</redisson-hibernate.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <!-- the oldest supported version; classes compiled against it are also tested with the newer one -->
     <spring-boot.oldest.version>3.5.16</spring-boot.oldest.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- the version that this Spring Boot manages -->
-    <spring-boot.hibernate.version>7.4.15.Final</spring-boot.hibernate.version>
-    <spring-boot.micrometer.version>1.18.0</spring-boot.micrometer.version>
+    <spring-boot.hibernate.version>7.4.18.Final</spring-boot.hibernate.version>
+    <spring-boot.micrometer.version>1.18.1</spring-boot.micrometer.version>
     <spring-boot.kotlin.version>2.4.21</spring-boot.kotlin.version>
     <spring-boot.coroutines.version>1.11.0</spring-boot.coroutines.version>
-    <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
-    <smallrye-config.version>3.16.0</smallrye-config.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
-    <tomcat.version>11.0.22</tomcat.version>
-    <weld.version>6.0.3.Final</weld.version>
+    <spring-boot.reactor.version>3.9.1</spring-boot.reactor.version>
+    <smallrye-config.version>4.3.1</smallrye-config.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <tomcat.version>11.0.30</tomcat.version>
+    <weld.version>6.0.5.Final</weld.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
-    <xz.version>1.12</xz.version>
-    <zstd.version>1.5.7-9</zstd.version>
+    <xz.version>1.13</xz.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -949,7 +948,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -972,7 +971,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -982,7 +981,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -1011,7 +1010,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -1035,7 +1034,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>api-names</id>
@@ -1080,7 +1079,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -1089,10 +1088,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <dependencyConvergence/>
                 <requireReleaseDeps/>
@@ -1104,7 +1103,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>

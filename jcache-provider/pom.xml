@@ -92,7 +92,7 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>33.7.1-jre</version>
+      <version>33.8.0-jre</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -116,7 +116,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
-      <version>2.1.0</version>
+      <version>2.5.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -128,7 +128,7 @@
     <dependency>
       <groupId>joda-time</groupId>
       <artifactId>joda-time</artifactId>
-      <version>2.14.0</version>
+      <version>2.15.2</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -140,7 +140,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-core</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -152,7 +152,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -164,7 +164,7 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-commons</artifactId>
-      <version>4.0.6</version>
+      <version>4.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -234,7 +234,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
+      <version>2.23</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -246,7 +246,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>4.32.1</version>
+      <version>4.37.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -258,7 +258,7 @@
     <dependency>
       <groupId>io.vavr</groupId>
       <artifactId>vavr</artifactId>
-      <version>0.10.6</version>
+      <version>1.1.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -288,7 +288,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-lang3</artifactId>
-      <version>3.20.0</version>
+      <version>3.22.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -300,7 +300,7 @@
     <dependency>
       <groupId>org.eclipse.collections</groupId>
       <artifactId>eclipse-collections</artifactId>
-      <version>11.1.0</version>
+      <version>13.0.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -312,7 +312,7 @@
     <dependency>
       <groupId>org.eclipse.collections</groupId>
       <artifactId>eclipse-collections-api</artifactId>
-      <version>11.1.0</version>
+      <version>13.0.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -324,7 +324,7 @@
     <dependency>
       <groupId>org.javamoney.moneta</groupId>
       <artifactId>moneta-core</artifactId>
-      <version>1.4.4</version>
+      <version>1.4.5</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -374,7 +374,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-aop</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -386,7 +386,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-beans</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -398,7 +398,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-expression</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -410,7 +410,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context-support</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -422,7 +422,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -434,7 +434,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
-      <version>7.0.8</version>
+      <version>7.1.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -446,7 +446,7 @@
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-core</artifactId>
-      <version>7.0.6</version>
+      <version>7.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -458,7 +458,7 @@
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-oauth2-core</artifactId>
-      <version>7.0.6</version>
+      <version>7.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -470,7 +470,7 @@
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-oauth2-jose</artifactId>
-      <version>7.0.6</version>
+      <version>7.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -482,7 +482,7 @@
     <dependency>
       <groupId>commons-logging</groupId>
       <artifactId>commons-logging</artifactId>
-      <version>1.3.5</version>
+      <version>1.4.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.concordcache.server</module.name>
-    <kubernetes-model.version>7.5.2</kubernetes-model.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
   </properties>
 
   <dependencies>

@@ -17,11 +17,11 @@
   <properties>
     <module.name>io.concordcache.spring</module.name>
     <!-- the versions that the newest Spring Boot manages -->
-    <spring-boot.spring.version>7.1.0</spring-boot.spring.version>
-    <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <spring-boot.spring.version>7.1.1</spring-boot.spring.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
     <!-- only tests use the ACL cache, with the rest of Spring Security as each Spring Boot manages it -->
-    <spring-security-acl.oldest.version>6.5.5</spring-security-acl.oldest.version>
-    <spring-security-acl.version>7.0.6</spring-security-acl.version>
+    <spring-security-acl.oldest.version>6.5.11</spring-security-acl.oldest.version>
+    <spring-security-acl.version>7.2.1</spring-security-acl.version>
   </properties>
 
   <dependencyManagement>

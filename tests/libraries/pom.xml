@@ -18,11 +18,11 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <eclipselink.version>5.0.1</eclipselink.version>
+    <eclipselink.version>5.0.2</eclipselink.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
-    <shiro.version>2.0.6</shiro.version>
-    <spring.version>7.0.8</spring.version>
-    <spring-security.version>7.0.6</spring-security.version>
+    <shiro.version>3.0.2</shiro.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-security.version>7.2.1</spring-security.version>
     <!-- The libraries disagree about the versions of their own dependencies. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -18,7 +18,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Dev mode needs a newer Maven than this build does. -->
-    <dev-maven.version>3.9.11</dev-maven.version>
+    <dev-maven.version>3.10.3</dev-maven.version>
   </properties>
 
   <dependencies>
