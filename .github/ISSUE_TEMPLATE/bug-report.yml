@@ -21,7 +21,7 @@ body:
       description: >-
         Give the versions of Concord and of the JDK. On a server, `bin/concord --version` prints Concord's version.
         If your applications and servers run different versions, list all of them.
-      placeholder: Concord 0.8.0, JDK 17
+      placeholder: Concord 0.8.0, JDK 25
     validations:
       required: true
   - type: dropdown

@@ -26,10 +26,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${{ matrix.part }}
 
-  newest-jdk:
+  coverage:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -39,6 +42,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B -ntp verify -Pcoverage -Dtest.jvm.tuning= # with the default JIT compilers and GC
       - uses: actions/upload-artifact@v5
         with:
@@ -61,7 +67,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B -ntp install -Dmaven.test.skip=true
       - run: mvn -B -ntp -f examples/hello compile exec:java
       - run: server/target/concord/bin/${{ matrix.launcher }} --version

@@ -20,20 +20,24 @@ jobs:
       image: debian:bookworm
       options: --privileged --init --shm-size=4g
     steps:
-      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the upgrade tests build the previous release
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: tests/install-packages all
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - run: tests/install-databases
-      - run: micromamba create -q -y -p /opt/jdk -c conda-forge openjdk=25
       - run: tests/run all
-        env:
-          CONCORD_TEST_JDK: /opt/jdk
       - uses: actions/upload-artifact@v5
         if: always()
         with:

@@ -1,11 +1,11 @@
 # The Concord server and command line. Build from the repository root:
 #   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.8.0 .
-FROM maven:3.9-eclipse-temurin-21 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN mvn -B -ntp -pl server -am package -Dmaven.test.skip=true
 
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 # curl is for probes
 RUN apt-get update \
  && apt-get install -y --no-install-recommends curl \

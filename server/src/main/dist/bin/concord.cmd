@@ -29,5 +29,5 @@ exit /b %ERRORLEVEL%
 exit /b 1
 
 :noJava
->&2 echo concord: no Java found; install JDK 17 or newer, or set JAVA_HOME
+>&2 echo concord: no Java found; install JDK 25 or newer, or set JAVA_HOME
 exit /b 1

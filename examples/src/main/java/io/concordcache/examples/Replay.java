@@ -23,6 +23,7 @@ import javax.cache.Caching;
 import javax.cache.integration.CacheLoader;
 import javax.cache.management.CacheStatisticsMXBean;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
+import java.io.Console;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
@@ -221,7 +222,6 @@ public final class Replay implements Callable<Integer> {
     }
 
     /** Creates a progress bar that is shown only on a terminal. */
-    @SuppressWarnings("SystemConsoleNull") // on Java 22 and later the bar may also appear in a pipe, which is harmless
     static ProgressBar progress(long requests) {
         ProgressBarBuilder bar = new ProgressBarBuilder()
                 .setTaskName("replay")
@@ -229,7 +229,8 @@ public final class Replay implements Callable<Integer> {
                 .setStyle(ProgressBarStyle.ASCII)
                 .setMaxRenderedLength(78)
                 .setUpdateIntervalMillis(250);
-        if (System.console() == null) {
+        Console console = System.console();
+        if (console == null || !console.isTerminal()) {
             bar.setConsumer(new DelegatingProgressBarConsumer(line -> {}));
         }
         return bar.build();

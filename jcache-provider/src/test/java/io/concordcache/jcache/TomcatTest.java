@@ -75,7 +75,7 @@ class TomcatTest {
         }
         Context context = tomcat.addContext(path, root.toString());
         Tomcat.addServlet(context, "shop", ShopServlet.class.getName()).setLoadOnStartup(1);
-        context.addServletMappingDecoded("/", "shop");
+        context.addServletMapping("/", "shop");
         return context;
     }
 

@@ -20,6 +20,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.URI;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -294,10 +295,10 @@ class ValuesByDefaultTest {
     void jdkValuesInFields(StoreRole at) throws Exception {
         Cache<String, Link> links = cache(at, String.class, Link.class);
         XMLGregorianCalendar since = DatatypeFactory.newInstance().newXMLGregorianCalendar("2024-02-29");
-        links.put("a", new Link(new URL("http://anna@127.0.0.1:81/x?y#z"), Pattern.compile("a+b"), since));
+        links.put("a", new Link(URI.create("http://anna@127.0.0.1:81/x?y#z").toURL(), Pattern.compile("a+b"), since));
         Link read = links.get("a");
         assertThat(read.url.toExternalForm()).isEqualTo("http://anna@127.0.0.1:81/x?y#z");
-        assertThat(read.url).isEqualTo(new URL("http://anna@127.0.0.1:81/x?y#z"));
+        assertThat(read.url).isEqualTo(URI.create("http://anna@127.0.0.1:81/x?y#z").toURL());
         assertThat(read.pattern.matcher("aab").matches()).isTrue();
         assertThat(read.since).isEqualTo(since);
     }

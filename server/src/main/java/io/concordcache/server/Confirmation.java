@@ -14,13 +14,12 @@ final class Confirmation {
     }
 
     /** Prompts on the terminal; without a terminal, requires {@code --yes}. */
-    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; it reads null
     void confirm(String what) {
         if (yes) {
             return;
         }
         Console console = System.console();
-        if (console == null) {
+        if (console == null || !console.isTerminal()) {
             throw new IllegalArgumentException("this would " + what + "; add --yes to confirm");
         }
         String answer = console.readLine("This will %s. Continue? [y/N] ", what);

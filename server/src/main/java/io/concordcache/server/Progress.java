@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import java.io.Console;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +37,9 @@ final class Progress implements AutoCloseable {
                         : null);
     }
 
-    @SuppressWarnings(
-            "SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; an extra line is harmless
     private static boolean isTerminal() {
-        return System.console() != null;
+        Console console = System.console();
+        return console != null && console.isTerminal();
     }
 
     void stepTo(long done) {

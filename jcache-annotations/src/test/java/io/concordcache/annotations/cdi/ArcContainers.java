@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -166,7 +167,7 @@ final class ArcContainers {
             if (!name.equals("META-INF/services/" + ComponentsProvider.class.getName())) {
                 return super.getResources(name);
             }
-            return Collections.enumeration(List.of(new URL(null, "memory:providers", new URLStreamHandler() {
+            return Collections.enumeration(List.of(URL.of(URI.create("memory:providers"), new URLStreamHandler() {
                 @Override
                 protected URLConnection openConnection(URL url) {
                     return new URLConnection(url) {

@@ -82,7 +82,7 @@ public final class Redeployer {
         Context context = tomcat.addContext("/shop", application);
         Wrapper servlet = Tomcat.addServlet(context, "shop", Redeployer.class.getPackageName() + ".CachingServlet");
         servlet.addInitParameter("uri", uri);
-        context.addServletMappingDecoded("/", "shop");
+        context.addServletMapping("/", "shop");
         URI page = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + "/shop/");
         for (int request = 0; request < 3; request++) {
             try (InputStream body = page.toURL().openStream()) {

@@ -377,7 +377,7 @@ public final class RatisMember implements AutoCloseable {
 
     /**
      * Sets this handler on the group's current Ratis threads. Call repeatedly, because each role change starts new
-     * ones. A {@link ThreadGroup} with a handler would avoid that, but before JDK 19 it would leak this class loader.
+     * ones.
      */
     public void reportUncaughtTo(Thread.UncaughtExceptionHandler handler) {
         RaftServer.Division in = division;

@@ -6,9 +6,6 @@ import io.concordcache.raft.store.StartException;
 public final class UnsafeAccessCheck {
     private static final String PROTOBUF = "org.apache.ratis.thirdparty.com.google.protobuf.UnsafeUtil";
 
-    /** The first JDK that can deny the access. */
-    private static final int FIRST_JDK = 23;
-
     private UnsafeAccessCheck() {}
 
     /**
@@ -17,9 +14,6 @@ public final class UnsafeAccessCheck {
      * @throws StartException if the JVM denies memory access through {@code sun.misc.Unsafe}
      */
     public static void run() {
-        if (Runtime.version().feature() < FIRST_JDK) {
-            return;
-        }
         try {
             Class.forName(PROTOBUF, true, UnsafeAccessCheck.class.getClassLoader());
         } catch (ClassNotFoundException e) {

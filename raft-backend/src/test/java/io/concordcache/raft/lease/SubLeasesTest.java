@@ -129,13 +129,13 @@ class SubLeasesTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long least = Long.MAX_VALUE;
         for (int round = 0; round < 20; round++) {
-            long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+            long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
             for (int i = 0; i < 1_000; i++) {
                 leases.appending(++index, 0, write, 0);
             }
             least = Math.min(
                     least,
-                    threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
+                    threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before);
         }
         assertThat(least).isLessThan(1_000); // the MXBean itself allocates
     }

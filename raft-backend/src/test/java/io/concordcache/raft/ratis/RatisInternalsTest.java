@@ -250,7 +250,7 @@ class RatisInternalsTest {
     }
 
     private static boolean waitsForLock(Thread thread, Object lock) {
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
         LockInfo awaited = info == null ? null : info.getLockInfo();
         return awaited != null && awaited.getIdentityHashCode() == System.identityHashCode(lock);
     }

@@ -76,9 +76,9 @@ public final class ThreadInterleaver {
         if (thread.getState() != Thread.State.BLOCKED) {
             return false;
         }
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
         return info != null
-                && all.stream().anyMatch(turn -> turn.waits && turn.thread.getId() == info.getLockOwnerId());
+                && all.stream().anyMatch(turn -> turn.waits && turn.thread.threadId() == info.getLockOwnerId());
     }
 
     /** Releases all threads, and disables the pause points. */

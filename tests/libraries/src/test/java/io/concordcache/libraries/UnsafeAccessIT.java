@@ -11,7 +11,7 @@ import java.util.List;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Test;
 
-/** Starts a single node on JDK 25, with each choice that JEP 498 offers. */
+/** Starts a single node with each choice that JEP 498 offers. */
 class UnsafeAccessIT {
     static final class SingleNode {
         public static void main(String[] arguments) {
@@ -25,18 +25,8 @@ class UnsafeAccessIT {
 
     private static Program start(String access) throws Exception {
         return Program.run(
-                List.of(jdk().resolve("bin/java").toString(), "--sun-misc-unsafe-memory-access=" + access),
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--sun-misc-unsafe-memory-access=" + access),
                 SingleNode.class);
-    }
-
-    private static Path jdk() throws IOException {
-        String named = System.getenv("CONCORD_TEST_JDK");
-        if (named != null) {
-            return Path.of(named);
-        }
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(Path.of("/usr/lib/jvm"), "*-25-*")) {
-            return found.iterator().next();
-        }
     }
 
     @Test

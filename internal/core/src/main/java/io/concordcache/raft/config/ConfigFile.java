@@ -131,6 +131,7 @@ final class ConfigFile {
     }
 
     /** Reads a file in an archive, {@code jar:file:/app.jar!/concord.yaml}. */
+    @SuppressWarnings("deprecation") // URI rejects a path with spaces
     static List<RawValue> readJar(String url) {
         try {
             return read(url, new URL(url));

@@ -1,24 +1,21 @@
 package io.concordcache.raft.node;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.function.Supplier;
 
 /**
- * Creates objects that outlive their caller. A new thread inherits the context class loader and protection domains of
+ * Creates objects that outlive their caller. A new thread inherits the context class loader of
  * its creator, and so would keep an undeployed application in memory.
  */
 public final class DetachedContext {
     private DetachedContext() {}
 
     /** Calls the supplier on this thread, such that threads it creates inherit nothing from the caller. */
-    @SuppressWarnings("removal") // the only way to keep threads from inheriting protection domains
     public static <T> T call(Supplier<T> call) {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();
         current.setContextClassLoader(DetachedContext.class.getClassLoader());
         try {
-            return AccessController.doPrivileged((PrivilegedAction<T>) call::get);
+            return call.get();
         } finally {
             current.setContextClassLoader(before);
         }

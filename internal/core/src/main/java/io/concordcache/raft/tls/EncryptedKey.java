@@ -65,12 +65,7 @@ final class EncryptedKey {
             throw wrongPassword(e);
         } catch (NoSuchAlgorithmException e) {
             throw unknown(String.valueOf(e.getMessage()), e);
-        } catch (InvalidKeySpecException e) {
-            throw new GeneralSecurityException(
-                    "uses a legacy encryption scheme, for which Java accepts only ASCII passwords; re-encrypt it: openssl"
-                            + " pkcs8 -topk8 -v2 aes-256-cbc",
-                    e);
-        } catch (InvalidKeyException | InvalidAlgorithmParameterException | IllegalBlockSizeException e) {
+        } catch (InvalidKeySpecException | InvalidKeyException | InvalidAlgorithmParameterException | IllegalBlockSizeException e) {
             throw new GeneralSecurityException("holds a corrupt private key", e);
         }
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * The TLS context of one node. It polls its files every second, and new connections use changed files once they are
  * valid. Invalid files are ignored with one warning. It also warns of certificates that expire soon. Thread-safe.
  *
- * <p>Only TLS 1.3 is enabled, because both sides always run Java 17 or newer.
+ * <p>Only TLS 1.3 is enabled, because both sides always support it.
  */
 public final class Tls implements AutoCloseable {
     /** The enabled protocol versions. */

@@ -209,21 +209,7 @@ class TlsFileFormatsTest {
                         "ENCRYPTED PRIVATE KEY",
                         new EncryptedPrivateKeyInfo(cipher.getParameters(), bytes).getEncoded()));
         read(withPassword(settings, "password"));
-        if (jdkAcceptsNonAsciiPasswords()) {
-            refused(withPassword(settings, PASSWORD), "the password is wrong");
-        } else {
-            refused(withPassword(settings, PASSWORD), "only ASCII passwords", "openssl pkcs8 -topk8");
-        }
-    }
-
-    /** JDK 25 does, JDK 17 does not. */
-    private static boolean jdkAcceptsNonAsciiPasswords() throws Exception {
-        try {
-            SecretKeyFactory.getInstance("PBEWithSHA1AndDESede").generateSecret(new PBEKeySpec(PASSWORD.toCharArray()));
-            return true;
-        } catch (InvalidKeySpecException e) {
-            return false;
-        }
+        refused(withPassword(settings, PASSWORD), "the password is wrong");
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
  * deserialization, resolves its host in DNS. The deserialized URL avoids that until the whole object graph has been
  * read, and then behaves normally. The name and fields of this class are part of the stored format.
  */
+@SuppressWarnings("deprecation") // URI rejects text that a stored URL may have, such as spaces
 final class StoredUrl implements Serializable {
     private static final long serialVersionUID = 1;
 

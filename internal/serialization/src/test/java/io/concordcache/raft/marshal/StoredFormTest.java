@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@SuppressWarnings("deprecation") // the constructors of URL accept more than URI does
 class StoredFormTest {
     /** A protocol handler that counts host lookups and never connects. */
     private static final class Counting extends URLStreamHandler {

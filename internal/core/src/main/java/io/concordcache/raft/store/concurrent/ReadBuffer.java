@@ -44,7 +44,7 @@ public final class ReadBuffer {
 
     /** Records a read; any thread may call it. */
     public void add(Bytes key) {
-        Stripe stripe = stripes[(int) Thread.currentThread().getId() & (STRIPES - 1)];
+        Stripe stripe = stripes[(int) Thread.currentThread().threadId() & (STRIPES - 1)];
         int at = stripe.next.getPlain();
         stripe.keys[at & (SIZE - 1)] = key;
         stripe.next.setRelease(at + 1); // published after the key; two readers may start from the same index

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets serialized fields through {@code ReflectionFactory.defaultReadObjectForSerialization}, which exists since JDK 24
- * and may set final fields under JEP 500. Thread-safe.
+ * Sets serialized fields through {@code ReflectionFactory.defaultReadObjectForSerialization}, which
+ * may set final fields under JEP 500. Thread-safe.
  */
 final class SerialFieldSetter {
     private static final ClassValue<Optional<MethodHandle>> READERS = new ClassValue<>() {
@@ -29,7 +29,7 @@ final class SerialFieldSetter {
     private SerialFieldSetter() {}
 
     /**
-     * Sets all serialized fields that one class declares. Does nothing if the JDK or the class does not support it.
+     * Sets all serialized fields that one class declares. Does nothing if the class does not support it.
      *
      * @param values by field name; a field without a value becomes null, zero or false
      */

@@ -29,9 +29,9 @@ class FieldCopierTest {
     }
 
     @Test
-    void serializedFinalFieldsAreSetByTheJdkWhereItOffersThat() {
+    void serializedFinalFieldsAreSetByTheJdk() {
         assertThat(FieldCopier.copyWith(new Serialized(), Map.of(), 26))
                 .usingRecursiveComparison()
-                .isEqualTo(Runtime.version().feature() >= 24 ? new Serialized() : null);
+                .isEqualTo(new Serialized());
     }
 }

@@ -187,7 +187,7 @@ class DeserializationAnalyzerTest {
 
     static class ByReadResolve implements Serializable {
         private Object readResolve() throws IOException {
-            return Runtime.getRuntime().exec("true");
+            return Runtime.getRuntime().exec(new String[] {"true"});
         }
     }
 

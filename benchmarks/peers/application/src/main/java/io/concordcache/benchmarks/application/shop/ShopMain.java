@@ -127,9 +127,8 @@ public final class ShopMain {
         }
     }
 
-    @SuppressWarnings("deprecation") // Java 17 has no Thread.threadId
     private static long waits() {
-        return THREADS.getThreadInfo(Thread.currentThread().getId()).getWaitedCount();
+        return THREADS.getThreadInfo(Thread.currentThread().threadId()).getWaitedCount();
     }
 
     private static final class StatementCounter implements SessionEventListener {
