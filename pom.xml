@@ -105,6 +105,7 @@
       io.concordcache.annotations.cdi.DefaultManagerExtension
       io.concordcache.hibernate.CacheReport
       io.concordcache.hibernate.ConcordIntegrator
+      io.concordcache.hibernate.ConcordDataSource
       io.concordcache.hibernate.ConcordRegionFactory
       io.concordcache.hibernate.ConcordStrategies
       io.concordcache.hibernate.OutboxMapping

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.config.ReplacedCaches;
+import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
@@ -65,6 +66,9 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     private final transient UnaryOperator<Map<String, Object>> propertyMapper;
     private final transient Map<SessionFactoryOptions, SessionFactoryCache> caches = new ConcurrentHashMap<>();
 
+    /** Observes the connections that Hibernate takes from a data source which is not observed itself. */
+    private final transient JdbcObserver ownConnections = new JdbcObserver();
+
     /** Serves the calls that name no session factory. Those of one registry have the same settings and store. */
     private transient volatile @Nullable SessionFactoryCache latest;
 
@@ -86,6 +90,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         CouplingCheck.verify();
         ServiceDecorators.install(
                 registry,
+                ownConnections.providerDecorator(),
                 this::invalidatorOf,
                 () -> {
                     wasSchemaReset = true;
@@ -181,7 +186,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                     RegionSettings.PREFIX
                             + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
         }
-        SessionFactoryCache cache = new SessionFactoryCache(this, options, settings);
+        SessionFactoryCache cache = new SessionFactoryCache(this, options, settings, observersOf(properties));
         if (wasSchemaReset) {
             cache.clearAfterSchemaReset();
         }
@@ -191,6 +196,12 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
             latest = cache;
         }
         STARTED.put(options, new WeakReference<>(this));
+    }
+
+    private List<JdbcObserver> observersOf(Map<String, Object> properties) {
+        return properties.get(JdbcObserver.PROPERTY) instanceof JdbcObserver ofFramework
+                ? List.of(ownConnections, JdbcObserver.SHARED, ofFramework)
+                : List.of(ownConnections, JdbcObserver.SHARED);
     }
 
     SessionFactoryCache cacheOf(SessionFactoryImplementor factory) {

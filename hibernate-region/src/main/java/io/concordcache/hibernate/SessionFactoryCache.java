@@ -22,6 +22,9 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.jdbc.FactorySubscriber;
+import io.concordcache.hibernate.jdbc.JdbcObserver;
+import io.concordcache.hibernate.jdbc.Subscriber;
 import io.concordcache.hibernate.mapping.AutoFilters;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
@@ -47,8 +50,10 @@ import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.transaction.UncommittedChanges;
 import io.concordcache.hibernate.verify.HitVerifier;
 import io.concordcache.hibernate.verify.StatementTracker;
+import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -58,6 +63,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
@@ -82,6 +88,9 @@ final class SessionFactoryCache implements RegionContext {
     private final ValueCodec values;
     private final KeyCodec keys;
     private final FreshnessGate freshness;
+    private final UncommittedChanges uncommitted = new UncommittedChanges();
+    private final List<JdbcObserver> observers;
+    private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
     private final DatabaseTraits traits;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator;
@@ -103,7 +112,12 @@ final class SessionFactoryCache implements RegionContext {
     private boolean isReady;
     private boolean wasSchemaReset;
 
-    SessionFactoryCache(RegionFactory regionFactory, SessionFactoryOptions options, RegionSettings settings) {
+    SessionFactoryCache(
+            RegionFactory regionFactory,
+            SessionFactoryOptions options,
+            RegionSettings settings,
+            List<JdbcObserver> observers) {
+        this.observers = observers;
         this.regionFactory = regionFactory;
         this.regionPrefix = options.getCacheRegionPrefix();
         this.settings = settings;
@@ -222,6 +236,7 @@ final class SessionFactoryCache implements RegionContext {
             }
         }
         startOutbox(store);
+        subscribe();
         if (settings.sqlChanges().isEnabled() && changePoller == null) {
             ChangePoller poller =
                     new ChangePoller(this, requireIntegration().get().watchedTables());
@@ -239,6 +254,13 @@ final class SessionFactoryCache implements RegionContext {
                 access.counters().setMapping(keys.prefix(role), clears.likelyReason(role));
                 var unused = access.references(); // computes them
             }
+        }
+    }
+
+    private void subscribe() {
+        if (subscriptions.isEmpty()) {
+            Subscriber subscriber = new FactorySubscriber(this, new WriteTranslator(this));
+            observers.forEach(observer -> subscriptions.add(observer.subscribe(subscriber)));
         }
     }
 
@@ -289,6 +311,11 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public FreshnessGate freshness() {
         return freshness;
+    }
+
+    @Override
+    public UncommittedChanges uncommitted() {
+        return uncommitted;
     }
 
     /** Query regions that this node has not opened need no clear: their results are older than the new query spaces. */
@@ -435,6 +462,7 @@ final class SessionFactoryCache implements RegionContext {
 
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
+        subscriptions.forEach(Runnable::run);
         logTrial();
         LeaseService service = lease;
         if (service != null) {

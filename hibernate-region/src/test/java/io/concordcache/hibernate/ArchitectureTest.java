@@ -98,6 +98,16 @@ class ArchitectureTest {
             .definedBy(ROOT + ".verify")
             .layer("outbox")
             .definedBy(ROOT + ".outbox")
+            .layer("write")
+            .definedBy(ROOT + ".write")
+            .layer("jdbc")
+            .definedBy(ROOT + ".jdbc")
+            .whereLayer("jdbc")
+            .mayOnlyAccessLayers(
+                    "compat", "sql", "mapping", "database", "config", "store", "transaction", "region", "write")
+            .whereLayer("write")
+            .mayOnlyAccessLayers(
+                    "compat", "sql", "mapping", "database", "config", "codec", "store", "transaction", "region")
             .whereLayer("outbox")
             .mayOnlyAccessLayers("compat", "database", "config", "store")
             .whereLayer("verify")

@@ -140,7 +140,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                     ? MissReason.BYPASSED_SESSION
                     : MissReason.BYPASSED_FILTER;
         }
-        if (transaction.pending().cover(handle(), key)) {
+        if (transaction.pending().cover(handle(), key)
+                || context().uncommitted().cover(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;
         }
         if (!isImmutable() && (!transaction.view().allowsHits() || mayHideLostUpdate(session))) {
@@ -334,6 +335,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         // Comes first, because the session must remember untrusted state in an outage too.
         boolean mayCache = equalsLoadById(session, (RegionKey) key, value)
                 && LoadWriter.isUnchanged(session, handle(), bytes(key))
+                && !context().uncommitted().mayShowIn(session, handle(), bytes(key))
                 && invalidator().isReachable((RegionKey) key);
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;

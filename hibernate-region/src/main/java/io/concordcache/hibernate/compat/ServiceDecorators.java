@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.jdbc.ProviderDecorator;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Members;
@@ -15,6 +16,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
 import org.hibernate.engine.jdbc.mutation.spi.BatchKeyAccess;
 import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
@@ -60,11 +63,14 @@ public final class ServiceDecorators {
      */
     public static void install(
             ServiceRegistryImplementor registry,
+            ProviderDecorator connections,
             Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
             Runnable afterSchemaReset,
             Runnable afterSchemaGeneration) {
         ServiceDecorators decorators = new ServiceDecorators(listeners);
         replace(registry, JdbcServices.class, decorators::decorate);
+        replace(registry, ConnectionProvider.class, connections::decorate);
+        replace(registry, MultiTenantConnectionProvider.class, connections::decorate);
         replace(registry, JdbcValuesMappingProducerProvider.class, decorators::decorate);
         replace(registry, MutationExecutorService.class, decorators::decorate);
         replace(

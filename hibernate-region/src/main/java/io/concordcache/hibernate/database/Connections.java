@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.compat.connection.StatementAuthor;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -82,6 +83,8 @@ public final class Connections {
             access.releaseConnection(connection);
             throw new SQLException("the data source has returned a connection that a session may be using");
         }
+        Object author = StatementAuthor.get();
+        StatementAuthor.set(StatementAuthor.CONCORD);
         try {
             T result = work.execute(connection);
             if (!connection.getAutoCommit()) {
@@ -98,6 +101,7 @@ public final class Connections {
             }
             throw e;
         } finally {
+            StatementAuthor.set(author);
             access.releaseConnection(connection);
         }
     }

@@ -48,6 +48,7 @@ public final class DatabaseProbe {
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
     private volatile @Nullable String identity;
+    private volatile @Nullable DatabaseName name;
     private volatile @Nullable Integer isolation;
     private volatile @Nullable MvccDatabase mvcc;
     private volatile @Nullable Thread unawaitedProbe;
@@ -125,6 +126,11 @@ public final class DatabaseProbe {
     public @Nullable Integer isolation() {
         probeInBackground();
         return isolation;
+    }
+
+    /** Returns null while it is unknown, and if the sessions may use several databases. */
+    public @Nullable DatabaseName name() {
+        return name;
     }
 
     /** Returns the schema, or null while it is unknown. Does not block. */
@@ -223,6 +229,9 @@ public final class DatabaseProbe {
         try {
             DatabaseSchema found = Connections.run(factory, connection -> {
                 mvcc = MvccDatabase.of(connection);
+                name = CacheMapping.hasTenants(factory) || RoutingDataSources.isUsedBy(factory)
+                        ? null
+                        : DatabaseName.of(connection);
                 isolation = connection.getTransactionIsolation();
                 snapshotIsolation.run(connection);
                 var unused = replicas.isReplica(connection);

@@ -162,6 +162,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
                 || TransactionSync.of(session).loadTimestamp() == Stamp.ZERO
+                || mayShowUncommitted(query, session)
                 || !context().freshness().allowsLoadOfSpaces(TimestampsRegionImpl.tablesOf(query), session)) {
             return;
         }
@@ -200,6 +201,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 query.setOnSuccess(store); // Hibernate also offers the first rows of a query that fails
             }
         }
+    }
+
+    private static boolean mayShowUncommitted(
+            SessionReads.@Nullable Query query, SharedSessionContractImplementor session) {
+        return session.getFactory().getCache().getTimestampsCache().getRegion()
+                        instanceof TimestampsRegionImpl timestamps
+                && TimestampsRegionImpl.spacesOf(query).stream().anyMatch(timestamps::isUncommitted);
     }
 
     private static boolean isLarge(Object result) {

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.transaction.UncommittedChanges;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -40,6 +41,8 @@ public interface RegionContext {
     DatabaseProbe database();
 
     FreshnessGate freshness();
+
+    UncommittedChanges uncommitted();
 
     /** Returns null unless hits are verified. */
     @Nullable

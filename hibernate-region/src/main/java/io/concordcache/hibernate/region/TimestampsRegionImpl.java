@@ -63,7 +63,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (!allowsHits()) {
             return unknown(transaction, MissReason.BYPASSED_OUTBOX_LEASE);
         }
-        if (transaction.pending().coverSpace(this, space)) {
+        if (transaction.pending().coverSpace(this, space) || isUncommitted(space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }
         if (transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)) {
@@ -130,6 +130,11 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (store().standing().isAttached()) {
             spacesOf(query).forEach(space -> markers.demand(space, Condition.ANY));
         }
+    }
+
+    /** Returns whether an open transaction of this node has changed a space through JDBC. */
+    boolean isUncommitted(Bytes space) {
+        return context().uncommitted().cover(RoleHandle.ofRegion(this), space);
     }
 
     private static long unknown(TransactionSync transaction, MissReason reason) {

@@ -84,6 +84,7 @@ public final class StoreConnection implements AutoCloseable {
     private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
+    private volatile boolean isClosed;
 
     /** The classes allowed in values. */
     private record AllowedClasses(FilterMode mode, List<String> patterns) {}
@@ -494,8 +495,13 @@ public final class StoreConnection implements AutoCloseable {
         }
     }
 
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     @Override
     public void close() {
+        isClosed = true;
         loads.flush();
         standing.close();
         locks.close();

@@ -215,10 +215,12 @@ final class ConnectionUserFinder implements SessionEventListener {
     @Override
     public void jdbcPrepareStatementStart() {
         next = Next.STATEMENT;
+        StatementAuthor.set(session.getFactory());
     }
 
     @Override
     public void jdbcPrepareStatementEnd() {
+        StatementAuthor.set(null);
         next = isLoaderUnprepared ? Next.BINDING : Next.UNKNOWN;
         isLoaderUnprepared = false;
     }

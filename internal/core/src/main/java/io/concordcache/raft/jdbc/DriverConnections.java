@@ -27,6 +27,11 @@ public final class DriverConnections {
         }
     };
 
+    /** Concord's own proxy of a connection. Unwrapping it to a driver's class would count as a write of everything. */
+    public interface Observed {
+        Connection observedConnection();
+    }
+
     private DriverConnections() {}
 
     /** Returns the innermost connection that can be reached. Makes a lazy proxy fetch its target. Sends nothing, and never throws. */
@@ -35,7 +40,14 @@ public final class DriverConnections {
         Connection current = connection;
         for (int i = 0; i < MAX_WRAPPERS; i++) {
             Connection outer = current;
-            current = orElse(outer, () -> outer.unwrap(Connection.class));
+            current = orElse(
+                    outer,
+                    () -> outer.isWrapperFor(Observed.class)
+                            ? outer.unwrap(Observed.class).observedConnection()
+                            : outer);
+            if (current == outer) {
+                current = orElse(outer, () -> outer.unwrap(Connection.class));
+            }
             if (current == outer) {
                 current = orElse(outer, () -> unwrapToDriverType(outer));
             }

@@ -1,0 +1,96 @@
+package io.concordcache.hibernate.compat.jdbc;
+
+import io.concordcache.raft.jdbc.DriverConnections;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Creates proxies that have all accessible interfaces of their targets, so that casts to a driver's interfaces keep working. */
+final class DriverProxies {
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            ClassLoader own = DriverProxies.class.getClassLoader();
+            // A container may load the driver above the application, or beside it.
+            ClassLoader loader =
+                    sees(type.getClassLoader(), DriverConnections.Observed.class) ? type.getClassLoader() : own;
+            Set<Class<?>> interfaces = new LinkedHashSet<>();
+            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+                addInterfaces(each, loader, interfaces);
+            }
+            if (Connection.class.isAssignableFrom(type)) {
+                interfaces.add(DriverConnections.Observed.class);
+            }
+            try {
+                return Proxy.newProxyInstance(
+                                loader, interfaces.toArray(Class<?>[]::new), (proxy, method, arguments) -> null)
+                        .getClass()
+                        .getConstructor(InvocationHandler.class);
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    };
+
+    private DriverProxies() {}
+
+    private static void addInterfaces(Class<?> type, ClassLoader loader, Set<Class<?>> found) {
+        for (Class<?> each : type.getInterfaces()) {
+            if (Modifier.isPublic(each.getModifiers())
+                    && !each.isSealed()
+                    && each.getModule().isExported(each.getPackageName())
+                    && sees(loader, each)) {
+                found.add(each);
+            } else {
+                addInterfaces(each, loader, found);
+            }
+        }
+    }
+
+    private static boolean sees(@Nullable ClassLoader loader, Class<?> type) {
+        try {
+            return Class.forName(type.getName(), false, loader) == type;
+        } catch (ClassNotFoundException | LinkageError e) {
+            return false;
+        }
+    }
+
+    static Object of(Object target, InvocationHandler handler) {
+        try {
+            return CONSTRUCTORS.get(target.getClass()).newInstance(handler);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Calls a method, and throws whatever it throws. */
+    static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Returns the call of a method of JDBC. */
+    static DriverCall call(Object target, Method method, Object @Nullable [] arguments) {
+        return () -> {
+            try {
+                return forward(target, method, arguments);
+            } catch (SQLException | RuntimeException | Error e) {
+                throw e;
+            } catch (Throwable e) {
+                throw new UndeclaredThrowableException(e);
+            }
+        };
+    }
+}

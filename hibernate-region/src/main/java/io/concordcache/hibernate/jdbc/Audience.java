@@ -1,0 +1,46 @@
+package io.concordcache.hibernate.jdbc;
+
+import io.concordcache.hibernate.database.DatabaseName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The subscribers of an observer, and the databases that its connections lead to. Thread-safe. */
+final class Audience {
+    /** An application may have a database for each tenant. */
+    private static final int MAX_URLS = 1_000;
+
+    private final Map<String, DatabaseName> names = new ConcurrentHashMap<>();
+    private volatile List<Subscriber> subscribers = List.of();
+
+    synchronized Runnable add(Subscriber subscriber) {
+        subscribers = Stream.concat(subscribers.stream(), Stream.of(subscriber)).toList();
+        return () -> remove(subscriber);
+    }
+
+    private synchronized void remove(Subscriber subscriber) {
+        subscribers =
+                subscribers.stream().filter(each -> !each.equals(subscriber)).toList();
+    }
+
+    List<Subscriber> subscribers() {
+        return subscribers;
+    }
+
+    /** Asks the driver only once for each URL. */
+    DatabaseName nameOf(Connection connection) throws SQLException {
+        String url = String.valueOf(connection.getMetaData().getURL());
+        DatabaseName name = names.get(url);
+        if (name == null) {
+            name = DatabaseName.of(connection);
+            if (names.size() >= MAX_URLS) {
+                names.clear();
+            }
+            names.put(url, name);
+        }
+        return name;
+    }
+}

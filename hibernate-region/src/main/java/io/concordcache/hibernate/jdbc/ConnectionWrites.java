@@ -1,0 +1,209 @@
+package io.concordcache.hibernate.jdbc;
+
+import io.concordcache.hibernate.compat.connection.StatementAuthor;
+import io.concordcache.hibernate.compat.jdbc.ConnectionAdvice;
+import io.concordcache.hibernate.compat.jdbc.DriverCall;
+import io.concordcache.hibernate.compat.jdbc.Parameters;
+import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
+import io.concordcache.hibernate.database.DatabaseName;
+import io.concordcache.hibernate.write.WritePlan;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what the statements of one connection change, and passes that to its transaction. Confined to the connection's thread. */
+final class ConnectionWrites implements ConnectionAdvice {
+    private final Audience audience;
+    private final Connection target;
+
+    /** Both are null until the first statement that matters. */
+    private @Nullable DatabaseName database;
+
+    private volatile @Nullable ConnectionTransaction transaction;
+
+    ConnectionWrites(Audience audience, Connection target) {
+        this.audience = audience;
+        this.target = target;
+    }
+
+    boolean reportsTo(Audience other) {
+        return audience.equals(other);
+    }
+
+    private ConnectionTransaction transaction() {
+        ConnectionTransaction known = transaction;
+        if (known == null) {
+            known = new ConnectionTransaction(target);
+            transaction = known;
+        }
+        return known;
+    }
+
+    /** Adds the plan of each subscriber to a write set. Returns null if there is none yet, and no plan needs one. */
+    private @Nullable WriteSet collect(
+            @Nullable WriteSet earlier, Function<Subscriber, WritePlan> plans, Parameters parameters)
+            throws SQLException {
+        WriteSet writes = earlier;
+        List<Subscriber> subscribers = audience.subscribers();
+        for (int i = 0; i < subscribers.size(); i++) {
+            Subscriber subscriber = subscribers.get(i);
+            WritePlan plan = plans.apply(subscriber);
+            if (!plan.isEmpty() && subscriber.mayCache(database())) {
+                writes = writes == null ? new WriteSet() : writes;
+                writes.add(subscriber, plan, parameters);
+            }
+        }
+        return writes;
+    }
+
+    private DatabaseName database() throws SQLException {
+        if (database == null) {
+            database = audience.nameOf(target);
+        }
+        return database;
+    }
+
+    @Override
+    public StatementAdvice newStatement(@Nullable String sql) {
+        return new StatementWrites(sql, StatementAuthor.get());
+    }
+
+    @Override
+    public void commit(DriverCall call) throws SQLException {
+        if (transaction == null) {
+            var unused = call.run();
+        } else {
+            transaction().commit(call);
+        }
+    }
+
+    @Override
+    public void mayCommit(DriverCall call) throws SQLException {
+        if (transaction == null) {
+            var unused = call.run();
+        } else {
+            transaction().mayCommit(call);
+        }
+    }
+
+    @Override
+    public void rollback(DriverCall call) throws SQLException {
+        var unused = call.run();
+        if (transaction != null) {
+            transaction().end();
+        }
+    }
+
+    @Override
+    public void close(DriverCall call) throws SQLException {
+        if (transaction == null) {
+            var unused = call.run();
+        } else {
+            transaction().close(call);
+        }
+    }
+
+    @Override
+    public void afterAbort() {
+        ConnectionTransaction known = transaction;
+        if (known != null) {
+            known.afterAbort();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a marker
+    public void beforeEscape() throws SQLException {
+        if (StatementAuthor.get() != StatementAuthor.CONCORD && !transaction().hasEscaped()) {
+            WriteSet everything = collect(null, Subscriber::anything, new Parameters());
+            if (everything != null) {
+                transaction().escape(everything);
+            }
+        }
+    }
+
+    private final class StatementWrites implements StatementAdvice {
+        private final @Nullable String prepared;
+        private final @Nullable Object author;
+        private @Nullable String lastSql;
+        private @Nullable WriteSet batch;
+
+        /** Set while the driver may not have completed the last execution. */
+        private @Nullable Runnable completion;
+
+        StatementWrites(@Nullable String prepared, @Nullable Object author) {
+            this.prepared = prepared;
+            this.author = author;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // a marker
+        private @Nullable WriteSet add(@Nullable WriteSet earlier, @Nullable String given, Parameters parameters)
+                throws SQLException {
+            String sql = given == null ? prepared : given;
+            lastSql = sql;
+            if (sql == null || author == StatementAuthor.CONCORD) {
+                return earlier;
+            }
+            return given == null
+                    ? collect(earlier, subscriber -> subscriber.planOf(sql, author), parameters)
+                    : collect(earlier, subscriber -> subscriber.planOf(sql, null), new Parameters());
+        }
+
+        @Override
+        public @Nullable Object execute(@Nullable String sql, Parameters parameters, DriverCall call)
+                throws SQLException {
+            return run(add(null, sql, parameters), call);
+        }
+
+        private @Nullable Object run(@Nullable WriteSet writes, DriverCall call) throws SQLException {
+            Runnable earlier = completion;
+            completion = null;
+            try {
+                return writes == null ? call.run() : transaction().execute(writes, call, end -> completion = end);
+            } finally {
+                if (earlier != null) {
+                    earlier.run();
+                }
+            }
+        }
+
+        @Override
+        public void addBatch(@Nullable String sql, Parameters parameters) throws SQLException {
+            batch = add(batch, sql, parameters);
+        }
+
+        @Override
+        public void clearBatch() {
+            batch = null;
+        }
+
+        @Override
+        public @Nullable Object executeBatch(DriverCall call) throws SQLException {
+            Object result = run(batch, call);
+            batch = null; // not after a failure, because the driver may have kept the batch
+            return result;
+        }
+
+        @Override
+        public void changeRow(DriverCall call) throws SQLException {
+            String query = lastSql;
+            var unused = run(
+                    collect(
+                            null,
+                            each -> query == null ? each.anything() : each.planOfRowChange(query),
+                            new Parameters()),
+                    call);
+        }
+
+        @Override
+        public void afterClose() {
+            Runnable due = completion;
+            completion = null;
+            if (due != null) {
+                due.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.concordcache.hibernate.jdbc;
+
+import io.concordcache.hibernate.database.DatabaseName;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.UncommittedChanges;
+import io.concordcache.hibernate.write.WritePlan;
+import io.concordcache.hibernate.write.WriteTranslator;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.Consumer;
+import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
+import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** The second-level cache of a session factory, as observed connections see it. */
+public final class FactorySubscriber implements Subscriber {
+    private final RegionContext context;
+    private final WriteTranslator translator;
+    private final StoreConnection store;
+    private final @Nullable JtaPlatform jta;
+
+    public FactorySubscriber(RegionContext context, WriteTranslator translator) {
+        this.context = context;
+        this.translator = translator;
+        store = context.store();
+        JtaPlatform platform = context.sessionFactory().getServiceRegistry().getService(JtaPlatform.class);
+        boolean usesJta = context.sessionFactory()
+                .getServiceRegistry()
+                .requireService(TransactionCoordinatorBuilder.class)
+                .isJta();
+        jta = usesJta ? platform : null;
+    }
+
+    @Override
+    public boolean mayCache(DatabaseName database) {
+        DatabaseName own = context.database().name();
+        return own == null || database.mayWrite(own);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // one factory
+    public WritePlan planOf(String sql, @Nullable Object author) {
+        return translator.planOf(sql, author == context.sessionFactory());
+    }
+
+    @Override
+    public WritePlan planOfRowChange(String query) {
+        return translator.planOfRowChange(query);
+    }
+
+    @Override
+    public WritePlan anything() {
+        return translator.anything();
+    }
+
+    @Override
+    public boolean isActive() {
+        return !store.isClosed();
+    }
+
+    @Override
+    public StoreConnection store() {
+        return store;
+    }
+
+    @Override
+    public UncommittedChanges uncommitted() {
+        return context.uncommitted();
+    }
+
+    @Override
+    public @Nullable JtaPlatform jta() {
+        return jta;
+    }
+
+    @Override
+    public void inJtaTransaction(Consumer<Connection> work) throws SQLException {
+        JdbcConnectionAccess pool = context.sessionFactory().getJdbcServices().getBootstrapJdbcConnectionAccess();
+        Connection connection = pool.obtainConnection();
+        try {
+            work.accept(connection);
+        } finally {
+            pool.releaseConnection(connection);
+        }
+    }
+
+    @Override
+    public void afterSchemaChange() {
+        context.database().lateTables().forgetTables();
+    }
+}

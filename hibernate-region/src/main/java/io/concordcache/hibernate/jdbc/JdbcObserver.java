@@ -1,0 +1,36 @@
+package io.concordcache.hibernate.jdbc;
+
+import io.concordcache.hibernate.compat.jdbc.ConnectionProxy;
+import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
+import io.concordcache.hibernate.compat.jdbc.ProviderDecorator;
+import java.sql.Connection;
+
+/** Joins some observed connections with the caches that they must invalidate, usually those of one application context. Thread-safe. */
+public final class JdbcObserver {
+    /** The Hibernate property by which a framework passes the observer of its data sources. */
+    public static final String PROPERTY = "io.concordcache.jdbc.observer";
+
+    /** Observes the data sources that the application has wrapped itself. All session factories subscribe to it. */
+    public static final JdbcObserver SHARED = new JdbcObserver();
+
+    private final Audience audience = new Audience();
+
+    /** Returns a proxy of the connection, unless it is observed already. */
+    public Connection observe(Connection connection) {
+        return ObservedConnections.isObserved(connection)
+                ? connection
+                : ConnectionProxy.of(connection, new ConnectionWrites(audience, connection));
+    }
+
+    /** Returns what observes the connections of Hibernate's providers. */
+    public ProviderDecorator providerDecorator() {
+        return new ProviderDecorator(
+                connection -> new ConnectionWrites(audience, connection),
+                advice -> advice instanceof ConnectionWrites writes && writes.reportsTo(audience));
+    }
+
+    /** Reports later statements to a cache, until the result is run. */
+    public Runnable subscribe(Subscriber subscriber) {
+        return audience.add(subscriber);
+    }
+}

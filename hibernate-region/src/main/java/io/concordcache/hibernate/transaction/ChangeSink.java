@@ -1,0 +1,15 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.raft.core.value.Bytes;
+
+/** Receives what a statement changes in the cache. */
+public interface ChangeSink {
+    /** @param key that of an entry, a marker or a query space */
+    void addKey(RoleHandle role, Bytes key);
+
+    void addRole(RoleHandle role);
+
+    /** A new row needs no lock, but must not be cached before its commit. */
+    void addInsert(RoleHandle role);
+}

@@ -1,0 +1,68 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.raft.core.value.Bytes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What some JDBC statements have changed in the cache of one session factory. Its size is bounded. Thread-safe. */
+public final class ConnectionChanges implements ChangeSink {
+    /** Beyond this number, a further key stands for its role. */
+    private static final int MAX_KEYS = 10_000;
+
+    private final Set<LockTarget> keys = ConcurrentHashMap.newKeySet(2);
+    private final Set<RoleHandle> roles = ConcurrentHashMap.newKeySet(1);
+    private final Set<RoleHandle> inserted = ConcurrentHashMap.newKeySet(1);
+
+    @Override
+    public void addKey(RoleHandle role, Bytes key) {
+        if (keys.size() < MAX_KEYS || role.region().isTimestamps() || key.equals(role.marker())) {
+            keys.add(new LockTarget(role, key));
+        } else if (!covers(role, key)) {
+            addRole(role);
+        }
+    }
+
+    @Override
+    public void addRole(RoleHandle role) {
+        if (roles.add(role)) {
+            Bytes marker = role.marker();
+            keys.removeIf(each -> each.role().equals(role) && !each.key().equals(marker));
+        }
+    }
+
+    @Override
+    public void addInsert(RoleHandle role) {
+        inserted.add(role);
+    }
+
+    public void addAll(ConnectionChanges more) {
+        more.roles.forEach(this::addRole);
+        more.keys.forEach(each -> addKey(each.role(), each.key()));
+        inserted.addAll(more.inserted);
+    }
+
+    /** Returns whether there is anything to lock. */
+    public boolean needsLock() {
+        return !keys.isEmpty() || !roles.isEmpty();
+    }
+
+    boolean covers(RoleHandle role, Bytes key) {
+        return (!roles.isEmpty() && roles.contains(role))
+                || (!keys.isEmpty() && keys.contains(new LockTarget(role, key)));
+    }
+
+    boolean hasInserts(RoleHandle role) {
+        return inserted.contains(role);
+    }
+
+    LockRequest toRequest() {
+        Map<RoleHandle, RoleLock> whole = new LinkedHashMap<>();
+        roles.forEach(role -> whole.put(role, RoleLock.ALL));
+        return new LockRequest(List.copyOf(keys), whole, List.of());
+    }
+}
