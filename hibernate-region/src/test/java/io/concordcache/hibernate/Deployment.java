@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.hibernate.SessionFactory;
 
@@ -76,12 +77,17 @@ public final class Deployment implements AutoCloseable {
 
     /** Opens the session factories of both nodes, with regions of their own, and creates the tables. */
     public List<SessionFactory> open(Map<String, ?> settings, Class<?>... entities) {
+        return open(node -> settings, entities);
+    }
+
+    /** The same with settings for each node. */
+    public List<SessionFactory> open(IntFunction<Map<String, ?>> settings, Class<?>... entities) {
         String prefix = UUID.randomUUID().toString();
         List<SessionFactory> nodes = new ArrayList<>();
         for (int node = 0; node < 2; node++) {
-            Map<String, Object> own = new HashMap<>(settings);
+            Map<String, Object> own = new HashMap<>(settings.apply(node));
             own.put("hibernate.cache.region_prefix", prefix);
-            own.put("hibernate.hbm2ddl.auto", node == 0 ? "create-only" : "none");
+            own.putIfAbsent("hibernate.hbm2ddl.auto", node == 0 ? "create-only" : "none");
             if (node == 0 && awaitsUnlocks) {
                 own.put("hibernate.cache.concord.await-unlock", "true");
             }

@@ -1,0 +1,317 @@
+package io.concordcache.hibernate.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.hibernate.ConcordDataSource;
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Jta;
+import io.concordcache.hibernate.OutageStore;
+import io.concordcache.raft.core.SoftLockCommand;
+import io.concordcache.raft.local.LocalStore;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionManager;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** JDBC writes in outages, in JTA, with lost answers, and at their limits. */
+@Tag("slow")
+class JdbcFailuresTest extends ShopFixture {
+    private static final String PREFIX = "hibernate.cache.concord.";
+
+    private final AtomicLong skippedMillis = new AtomicLong();
+    private final LocalStore store = new LocalStore(() -> System.currentTimeMillis() + skippedMillis.get());
+    private final OutageStore cut = new OutageStore(store);
+    private final List<SoftLockCommand.SoftLock> locks = new CopyOnWriteArrayList<>();
+    private final TransactionManager manager = Jta.manager();
+    private Jta.Connections enlisted;
+
+    enum Mode {
+        AUTO_COMMIT,
+        LOCAL,
+        JTA
+    }
+
+    private void open(Mode mode, Map<String, String> more) {
+        url = newH2Url();
+        createTables();
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.put("hibernate.connection.url", url);
+        settings.put("hibernate.cache.region.factory_class", "concord");
+        settings.put(PREFIX + "store", store);
+        reader = new Databases().open(settings, ENTITIES);
+        settings.put(PREFIX + "store", cut);
+        settings.put(JdbcObserver.PROPERTY, observer);
+        if (mode == Mode.JTA) {
+            enlisted = new Jta.Connections(url);
+            settings.put("hibernate.transaction.coordinator_class", "jta");
+            settings.put("hibernate.transaction.jta.platform", "JBossTS");
+            settings.put("hibernate.connection.provider_class", enlisted);
+        }
+        writer = new Databases().open(settings, ENTITIES);
+        restock();
+        cut.beforeExecute(command -> {
+            if (command instanceof SoftLockCommand.SoftLock lock) {
+                locks.add(lock);
+            }
+        });
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (manager.getTransaction() != null) {
+            manager.rollback();
+        }
+        cut.endOutage();
+        writer.close();
+        reader.close();
+        store.close();
+    }
+
+    private void write(Mode mode, String sql, Object... parameters) throws Exception {
+        if (mode == Mode.JTA) {
+            manager.begin();
+            executeEnlisted(sql, parameters);
+            manager.commit();
+        } else {
+            jdbc(connection -> {
+                connection.setAutoCommit(mode == Mode.AUTO_COMMIT);
+                execute(connection, sql, parameters);
+                if (mode == Mode.LOCAL) {
+                    connection.commit();
+                }
+                assertThat(connection.getAutoCommit()).isEqualTo(mode == Mode.AUTO_COMMIT);
+            });
+        }
+    }
+
+    private void executeEnlisted(String sql, Object... parameters) throws SQLException {
+        try (Connection connection = observer.observe(enlisted.getConnection())) {
+            execute(connection, sql, parameters);
+        }
+    }
+
+    private String storedPrice() {
+        return DatabaseServer.select(url, "select price from Product where id = 1");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void inAnOutageOnlyWritesOfCachedTablesFail(Mode mode) throws Exception {
+        open(mode, Map.of());
+        cut.startOutage();
+        assertThatThrownBy(() -> write(mode, RAISE, 1L))
+                .isInstanceOf(
+                        switch (mode) {
+                            case AUTO_COMMIT -> SQLTransientException.class;
+                            case LOCAL -> SQLTransactionRollbackException.class;
+                            case JTA -> RollbackException.class;
+                        })
+                .hasStackTraceContaining(PREFIX + "on-unavailable");
+        assertThat(storedPrice()).isEqualTo("10");
+        write(mode, "insert into Visit values (1)");
+        write(mode, "select price from Product");
+        cut.endOutage();
+        assertNoNodeIsStale();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theOutboxRecordsAWriteInItsTransaction(Mode mode) throws Exception {
+        open(mode, Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-poll", "50ms"));
+        cut.startOutage();
+        write(mode, RAISE, 1L);
+        assertThat(storedPrice()).isEqualTo("12");
+        eventually().until(() -> price(reader) == 12); // the writer is still cut off
+        cut.endOutage();
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aWriteIsRolledBackIfTheOutboxFails() {
+        open(Mode.AUTO_COMMIT, Map.of(PREFIX + "on-unavailable", "outbox"));
+        cut.startOutage();
+        DatabaseServer.execute(url, "alter table concord_outbox add check (query_space < 0)");
+        assertThatThrownBy(() -> write(Mode.AUTO_COMMIT, RAISE, 1L)).isInstanceOf(SQLTransientException.class);
+        assertThat(storedPrice()).isEqualTo("10");
+    }
+
+    @Test
+    void degradeInvalidatesWhenTheStoreIsBack() throws Exception {
+        open(Mode.AUTO_COMMIT, Map.of(PREFIX + "on-unavailable", "degrade", PREFIX + "time-to-live", "1h"));
+        cut.startOutage();
+        write(Mode.AUTO_COMMIT, RAISE, 1L);
+        assertThat(price(writer)).isEqualTo(12);
+        cut.endOutage();
+        eventually().until(() -> price(reader) == 12);
+    }
+
+    @Test
+    void aJtaTransactionTakesOneLockForAllItsConnections() throws Exception {
+        open(Mode.JTA, Map.of());
+        manager.begin();
+        executeEnlisted(RAISE, 1L);
+        executeEnlisted(RAISE, 2L);
+        assertThat(price(writer)).isEqualTo(12);
+        assertThat(price(reader)).isEqualTo(10);
+        assertThat(locks).isEmpty();
+        manager.commit();
+        assertThat(locks).hasSize(1);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aStatementDuringTheCompletionIsLocked() throws Exception {
+        open(Mode.JTA, Map.of());
+        manager.begin();
+        executeEnlisted(RAISE, 2L);
+        manager.getTransaction().registerSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                try {
+                    assertThat(locks).hasSize(1);
+                    executeEnlisted(RAISE, 1L);
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+
+            @Override
+            public void afterCompletion(int status) {}
+        });
+        manager.commit();
+        assertThat(price(reader)).isEqualTo(12);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void whatADoomedJtaTransactionWritesIsNotCached() throws Exception {
+        open(Mode.JTA, Map.of());
+        writer.getCache().evict(Product.class, 1L);
+        manager.begin();
+        executeEnlisted("select 1");
+        manager.setRollbackOnly();
+        executeEnlisted(RAISE, 1L);
+        assertThat(price(writer)).isEqualTo(12);
+        manager.rollback();
+        assertThat(price(reader)).isEqualTo(10);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aCommitWithoutAnAnswerStaysLocked() throws Exception {
+        open(Mode.LOCAL, Map.of());
+        AtomicReference<Callable<Object>> late = new AtomicReference<>();
+        try (Connection connection = intercepting("commit", commit -> {
+            late.set(commit);
+            throw new SQLException("no answer", "08006");
+        })) {
+            connection.setAutoCommit(false);
+            execute(connection, RAISE, 1L);
+            assertThatThrownBy(connection::commit).hasMessage("no answer");
+            assertThat(price(reader)).isEqualTo(10);
+            late.get().call();
+            assertThat(price(reader)).isEqualTo(12);
+        }
+    }
+
+    @Test
+    void aLongStatementRenewsItsLock() throws Exception {
+        open(Mode.AUTO_COMMIT, Map.of(PREFIX + "lock-timeout", "1s"));
+        try (Connection connection = intercepting("execute", statement -> {
+            for (int i = 0; i < 5; i++) {
+                skippedMillis.addAndGet(300);
+                int before = locks.size();
+                eventually().until(() -> locks.size() > before);
+            }
+            assertThat(price(reader)).isEqualTo(10);
+            Object result = statement.call();
+            assertThat(price(reader)).isEqualTo(12);
+            return result;
+        })) {
+            execute(connection, RAISE, 1L);
+        }
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void theDriversClassLocksEverythingUntilTheConnectionCloses() throws Exception {
+        open(Mode.AUTO_COMMIT, Map.of());
+        jdbc(connection -> {
+            JdbcConnection driver = connection.unwrap(JdbcConnection.class);
+            view(reader);
+            execute(driver, RAISE, 1L);
+            assertThat(price(reader)).isEqualTo(12);
+        });
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aLargeBatchLocksItsRoleInsteadOfItsKeys() throws Exception {
+        open(Mode.AUTO_COMMIT, Map.of());
+        jdbc(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(RAISE)) {
+                for (long id = 25_000; id > 0; id--) {
+                    statement.setLong(1, id);
+                    statement.addBatch();
+                }
+                statement.executeBatch();
+            }
+        });
+        assertThat(locks)
+                .singleElement()
+                .satisfies(lock -> assertThat(lock.slots()).hasSizeLessThan(10));
+        assertThat(price(reader)).isEqualTo(12);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aWriteCostsTheStoreWhatHibernatesDoesAndAnUnmappedOneNothing() throws Exception {
+        open(Mode.LOCAL, Map.of());
+        write(Mode.LOCAL, "insert into Visit values (1)");
+        write(Mode.AUTO_COMMIT, "update Visit set id = 2");
+        assertThat(locks).isEmpty();
+        writer.inTransaction(session -> session.find(Product.class, 1L).price = 11);
+        int ofHibernate = locks.size();
+        locks.clear();
+        write(Mode.LOCAL, RAISE, 1L);
+        assertThat(locks).hasSize(1).hasSize(ofHibernate);
+    }
+
+    @Test
+    void aWrappedDataSourceIsObservedAndAnotherDatabaseIsNot() throws Exception {
+        open(Mode.AUTO_COMMIT, Map.of());
+        JdbcDataSource source = new JdbcDataSource();
+        source.setURL(newH2Url());
+        try (Connection connection = ConcordDataSource.wrap(source).getConnection()) {
+            execute(connection, "create table Product (id bigint, price int)");
+            execute(connection, RAISE, 1L);
+        }
+        assertThat(isHit(reader, ShopFixture::view)).isTrue();
+        source.setURL(url);
+        try (Connection connection = ConcordDataSource.wrap(source).getConnection()) {
+            execute(connection, RAISE, 1L);
+        }
+        assertThat(price(reader)).isEqualTo(12);
+        assertThat(ConcordDataSource.wrap(source).unwrap(JdbcDataSource.class)).isSameAs(source);
+    }
+}
