@@ -55,6 +55,7 @@ import io.concordcache.hibernate.verify.HitVerifier;
 import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.node.NodeRegistry;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,6 +262,9 @@ final class SessionFactoryCache implements RegionContext {
         if (subscriptions.isEmpty()) {
             Subscriber subscriber = new FactorySubscriber(this, new WriteTranslator(this));
             observers.forEach(observer -> subscriptions.add(observer.subscribe(subscriber)));
+            if (NodeRegistry.isConfinedToJvm(store().store())) {
+                subscriptions.add(JdbcObserver.subscribeToAll(subscriber));
+            }
         }
     }
 

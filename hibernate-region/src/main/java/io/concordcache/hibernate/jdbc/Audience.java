@@ -13,6 +13,9 @@ final class Audience {
     /** An application may have a database for each tenant. */
     private static final int MAX_URLS = 1_000;
 
+    /** The caches that hear the connections of all observers, because no other instance can reach their stores. */
+    static final Audience GUESTS = new Audience();
+
     private final Map<String, DatabaseName> names = new ConcurrentHashMap<>();
     private volatile List<Subscriber> subscribers = List.of();
 
@@ -28,6 +31,17 @@ final class Audience {
 
     List<Subscriber> subscribers() {
         return subscribers;
+    }
+
+    /** Returns whether the subscribers invalidate a guest's entries anyway. A second lock would keep a commit from caching its state. */
+    boolean covers(Subscriber guest) {
+        List<Subscriber> own = subscribers;
+        for (int i = 0; i < own.size(); i++) {
+            if (own.get(i).scope().equals(guest.scope())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Asks the driver only once for each URL. */

@@ -51,10 +51,24 @@ final class ConnectionWrites implements ConnectionAdvice {
             Subscriber subscriber = subscribers.get(i);
             WritePlan plan = plans.apply(subscriber);
             if (!plan.isEmpty() && subscriber.mayCache(database())) {
-                writes = writes == null ? new WriteSet() : writes;
-                writes.add(subscriber, plan, parameters);
+                writes = with(writes, subscriber, plan, parameters);
             }
         }
+        List<Subscriber> guests = Audience.GUESTS.subscribers();
+        for (int i = 0; i < guests.size(); i++) {
+            Subscriber guest = guests.get(i);
+            if (!audience.covers(guest) && guest.mayCache(database())) {
+                WritePlan plan = plans.apply(guest);
+                writes = plan.isEmpty() ? writes : with(writes, guest, plan, parameters);
+            }
+        }
+        return writes;
+    }
+
+    private static WriteSet with(
+            @Nullable WriteSet earlier, Subscriber subscriber, WritePlan plan, Parameters parameters) {
+        WriteSet writes = earlier == null ? new WriteSet() : earlier;
+        writes.add(subscriber, plan, parameters);
         return writes;
     }
 

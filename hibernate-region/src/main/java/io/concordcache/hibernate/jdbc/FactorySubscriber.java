@@ -19,18 +19,25 @@ public final class FactorySubscriber implements Subscriber {
     private final RegionContext context;
     private final WriteTranslator translator;
     private final StoreConnection store;
+    private final Scope scope;
     private final @Nullable JtaPlatform jta;
 
     public FactorySubscriber(RegionContext context, WriteTranslator translator) {
         this.context = context;
         this.translator = translator;
         store = context.store();
+        scope = new Scope(store.store(), context.qualify(""));
         JtaPlatform platform = context.sessionFactory().getServiceRegistry().getService(JtaPlatform.class);
         boolean usesJta = context.sessionFactory()
                 .getServiceRegistry()
                 .requireService(TransactionCoordinatorBuilder.class)
                 .isJta();
         jta = usesJta ? platform : null;
+    }
+
+    @Override
+    public Scope scope() {
+        return scope;
     }
 
     @Override

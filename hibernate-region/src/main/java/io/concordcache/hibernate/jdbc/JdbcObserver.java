@@ -29,6 +29,11 @@ public final class JdbcObserver {
                 advice -> advice instanceof ConnectionWrites writes && writes.reportsTo(audience));
     }
 
+    /** Reports the later statements of all observers in this JVM to a cache, until the result is run. */
+    public static Runnable subscribeToAll(Subscriber subscriber) {
+        return Audience.GUESTS.add(subscriber);
+    }
+
     /** Reports later statements to a cache, until the result is run. */
     public Runnable subscribe(Subscriber subscriber) {
         return audience.add(subscriber);

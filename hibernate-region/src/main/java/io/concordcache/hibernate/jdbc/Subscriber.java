@@ -4,6 +4,7 @@ import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.UncommittedChanges;
 import io.concordcache.hibernate.write.WritePlan;
+import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Consumer;
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A cache that observed connections must invalidate. Thread-safe. */
 public interface Subscriber {
+    /** The regions that have one prefix in one store. */
+    record Scope(CacheStore store, String prefix) {}
+
+    Scope scope();
+
     /** Returns whether it may hold data that a connection to this database writes. */
     boolean mayCache(DatabaseName database);
 

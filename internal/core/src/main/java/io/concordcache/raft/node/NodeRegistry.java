@@ -82,6 +82,15 @@ public final class NodeRegistry {
                 && member.listen() == null;
     }
 
+    /** Returns whether a store is open here, and has settings that {@linkplain #canBePrivate keep other processes out}. */
+    @SuppressWarnings("ReferenceEquality") // one store
+    public static boolean isConfinedToJvm(CacheStore store) {
+        synchronized (NODES) {
+            return NODES.values().stream()
+                    .anyMatch(node -> canBePrivate(node.settings) && node.running != null && node.store() == store);
+        }
+    }
+
     /** A store, and the objects that its users in this JVM share. */
     public static final class Node implements AutoCloseable {
         private final StoreKey place;
