@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotIsolationCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotIsolationCheck.class);
 
-    /** The query spaces of the entities and collections that can be updated without a version check. */
+    /** The query spaces of the entities and collections that can be updated without a comparison of their values. SQL need not increment a version. */
     private final Set<Object> spaces = new HashSet<>();
 
     /** The names of those that are cached. */
@@ -55,8 +55,7 @@ public final class SnapshotIsolationCheck {
         boolean isCached = entity.canReadFromCache();
         if (entity.isMutable()
                 && !(isCached && entity.getCacheAccessStrategy().getAccessType() == AccessType.READ_ONLY)
-                && (!(entity.isVersioned() || entity.optimisticLockStyle().isAllOrDirty())
-                        || excludesAColumn(entity))) {
+                && (!entity.optimisticLockStyle().isAllOrDirty() || excludesAColumn(entity))) {
             Collections.addAll(spaces, (Object[]) entity.getQuerySpaces());
             if (isCached) {
                 cached.add(entity.getRootEntityName());
@@ -64,7 +63,7 @@ public final class SnapshotIsolationCheck {
         }
     }
 
-    /** An update of an attribute with {@code @OptimisticLock(excluded = true)} leaves the version as it is. */
+    /** An update of an attribute with {@code @OptimisticLock(excluded = true)} does not compare it. */
     private static boolean excludesAColumn(EntityPersister entity) {
         Type[] types = entity.getPropertyTypes();
         return IntStream.range(0, types.length)
@@ -76,13 +75,7 @@ public final class SnapshotIsolationCheck {
     }
 
     private void add(CollectionPersister collection) {
-        if (collection.isMutable()
-                && !collection.isInverse()
-                && !(collection.getOwnerEntityPersister().isVersioned()
-                        && collection
-                                .getAttributeMapping()
-                                .getAttributeMetadata()
-                                .isIncludedInOptimisticLocking())) {
+        if (collection.isMutable() && !collection.isInverse()) {
             Collections.addAll(spaces, (Object[]) collection.getCollectionSpaces());
             if (collection.hasCache()) {
                 cached.add(collection.getOwnerEntityPersister().getRootEntityName());
@@ -120,8 +113,8 @@ public final class SnapshotIsolationCheck {
                 hasWarned = true;
                 LOG.warn(
                         "innodb_snapshot_isolation detects a lost update only after a transaction's first select. So a transaction that is not read-only"
-                                + " gets these entities from the cache only after one: {}. This needs no action. To save that select, give them a @Version,"
-                                + " or set {}isolation=ignore and accept lost updates (see docs/databases.md)",
+                                + " gets these entities from the cache only after one: {}. This needs no action. To save that select,"
+                                + " set {}isolation=ignore and accept lost updates (see docs/databases.md)",
                         cached,
                         RegionSettings.PREFIX);
             }

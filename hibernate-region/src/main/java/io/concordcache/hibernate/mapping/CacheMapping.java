@@ -165,8 +165,7 @@ public final class CacheMapping {
     }
 
     private boolean needsSnapshots(RootClass root) {
-        boolean mayLoseNaturalId =
-                !root.isVersioned() && signatures.containsKey(new Role(Role.Kind.NATURAL_ID, root.getEntityName()));
+        boolean mayLoseNaturalId = signatures.containsKey(new Role(Role.Kind.NATURAL_ID, root.getEntityName()));
         return mayLoseNaturalId
                 || Bindings.isSoftDeletable(root)
                 || Bindings.tables(root)

@@ -10,18 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns the columns that are read, or null for any
  * @param keys null if a changed row does not lead to the entries
- * @param hasReliableOwner whether the elements of an inverse one-to-many collection have a version that covers their owner, or cannot change it
  */
 public record Dependency(
         Role role,
         Use use,
         String table,
         @Nullable Set<String> columns,
-        @Nullable KeySource keys,
-        boolean hasReliableOwner) {
-    Dependency(Role role, Use use, String table, @Nullable Set<String> columns, @Nullable KeySource keys) {
-        this(role, use, table, columns, keys, false);
-    }
+        @Nullable KeySource keys) {
 
     /** What the table is to the role. */
     public enum Use {
@@ -65,6 +60,6 @@ public record Dependency(
 
     /** Returns whether each write that affects the role locks a marker. */
     public boolean hasMarkers() {
-        return !isPerEntry() && !hasReliableOwner;
+        return !isPerEntry();
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.mapping.Dependency.Use;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
@@ -187,8 +186,7 @@ final class DependencyAnalyzer {
                         Use.ELEMENTS,
                         Bindings.name(table),
                         hasUnknownSource(sql + " " + Bindings.restrictions(element)) ? null : criteria,
-                        keyInRowOf(element, table, collection.getKey().getTable(), key),
-                        hasReliableOwner(collection, element))));
+                        keyInRowOf(element, table, collection.getKey().getTable(), key))));
         addSubqueries(
                 role,
                 Bindings.restrictions(element) + " " + Bindings.subselects(element),
@@ -202,14 +200,6 @@ final class DependencyAnalyzer {
                 ? KeySource.of(key)
                 : KeySource.through(
                         Bindings.keyColumns(entity, changed), withKey, Bindings.keyColumns(entity, withKey), key);
-    }
-
-    private static boolean hasReliableOwner(Collection collection, PersistentClass element) {
-        return collection.getReferencedPropertyName() == null
-                && element.getSubclassPropertyClosure().stream()
-                        .filter(each -> each.getName().equals(collection.getMappedByProperty()) && each.isInsertable())
-                        .anyMatch(each -> !ModelInternals.isUpdatable(each)
-                                || (element.isVersioned() && each.isOptimisticLocked()));
     }
 
     /** A reference depends on its target's table only if that can hide, order or lose the target. */

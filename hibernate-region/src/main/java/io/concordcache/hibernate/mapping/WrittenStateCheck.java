@@ -50,7 +50,7 @@ public interface WrittenStateCheck {
                 || mayHideATarget
                 || !Objects.toString(entity.getWhere(), "").isBlank()
                 || mayChangeItsClass(entity)
-                || (type == MutationType.UPDATE && mayMissAnotherUpdate(entity))) {
+                || (type == MutationType.UPDATE && writesOnlyChanges(entity))) {
             return (state, columns) -> false;
         }
         WrittenStateCheck attributes = ofAll(entity.getPropertyClosure(), entity, type);
@@ -72,19 +72,11 @@ public interface WrittenStateCheck {
                                 || component.getProperties().stream().allMatch(WrittenStateCheck::isAlwaysUpdated)));
     }
 
-    /** Hibernate skips the tables in which nothing has changed. */
+    /**
+     * Hibernate skips the tables in which nothing has changed. Another transaction may have changed what it skips, because SQL need not increment a version.
+     */
     private static boolean writesOnlyChanges(PersistentClass entity) {
         return entity.useDynamicUpdate() || entity instanceof JoinedSubclass || entity.getJoinClosureSpan() > 0;
-    }
-
-    /** Returns whether another transaction can change a column unnoticed, which this one's update then skips. */
-    private static boolean mayMissAnotherUpdate(PersistentClass entity) {
-        return writesOnlyChanges(entity)
-                && (!entity.isVersioned()
-                        || entity.getPropertyClosure().stream()
-                                .anyMatch(each -> !each.isOptimisticLocked()
-                                        && !each.isSynthetic()
-                                        && !each.getValue().getSelectables().isEmpty()));
     }
 
     /** Returns whether other columns, or the application, decide on the discriminator. */

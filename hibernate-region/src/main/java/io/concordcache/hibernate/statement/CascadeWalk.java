@@ -102,7 +102,7 @@ final class CascadeWalk {
                 throw new UnknownKeysException(ClearCause.CASCADE);
             }
 
-            RowWrite effect = new RowWrite(rule.effect(), rows, RowValues.EMPTY, Set.of(), null, false);
+            RowWrite effect = new RowWrite(rule.effect(), rows, RowValues.EMPTY, Set.of(), null);
             readersOf(rule.effect()).forEach(each -> new DependentLocker(context, effect, each).lock());
             // Two rounds through a cycle, even without rows, add the checks for all that others may add meanwhile.
             boolean isExhausted = Collections.frequency(path, rule) > 2

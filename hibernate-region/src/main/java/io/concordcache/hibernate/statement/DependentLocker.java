@@ -155,9 +155,6 @@ final class DependentLocker {
             return null;
         }
         RowValues row = write.rows().example();
-        if (dependency.hasReliableOwner()) {
-            row = write.guaranteed(keys.columns()).with(row);
-        }
         return row.has(keys.columns()) ? row : null;
     }
 

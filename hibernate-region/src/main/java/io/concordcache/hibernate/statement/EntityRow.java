@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.hibernate.Hibernate;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
-import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
@@ -71,10 +69,6 @@ final class EntityRow {
         return RowSnapshot.of(entry);
     }
 
-    boolean isManagedWithVersion() {
-        return entry != null && persister.isVersioned();
-    }
-
     /** Returns whether the transaction has inserted the row, or is about to. */
     boolean isNew() {
         return entry != null
@@ -119,30 +113,6 @@ final class EntityRow {
         RowValues row = valuesOf(snapshot.state(), columns, attribute -> !attribute.isLossy());
         return row.filter(column -> row.values().get(column) != null
                 || !Objects.requireNonNull(attributes().get(column)).mayHideTarget());
-    }
-
-    /** Returns the values that the row has if the entity's own update or delete succeeds: a version covers them, or nothing updates them. */
-    RowValues guaranteed(Collection<String> columns) {
-        Object[] state = entry == null ? null : entry.getLoadedState();
-        if (state == null) {
-            return RowValues.EMPTY;
-        }
-        List<String> own = columns.stream()
-                .filter(column -> Set.of(persister.getRootEntityName()).containsAll(table.writersOf(column)))
-                .toList();
-        boolean checksVersion =
-                persister.isVersioned() && persister.optimisticLockStyle() == OptimisticLockStyle.VERSION;
-        RowSnapshot snapshot = snapshot();
-        return valuesOf(
-                        state,
-                        own,
-                        each -> checksVersion
-                                && each.isUpdated()
-                                && persister.getPropertyVersionability()[each.index()])
-                .with(valuesOf(
-                        snapshot == null ? state : snapshot.state(),
-                        own,
-                        each -> each.isInserted() && !each.isUpdated()));
     }
 
     private RowValues valuesOf(

@@ -69,8 +69,8 @@ final class MutationTranslator {
         }
         RowSet rows = RowSet.matching(table, where.has(entity.idColumns()) ? where : where.with(entity.id()));
         if (type == MutationType.DELETE) {
-            return List.of(new RowWrite(
-                    new TableChange(table.name(), type, null), rows, RowValues.EMPTY, Set.of(), entity, true));
+            return List.of(
+                    new RowWrite(new TableChange(table.name(), type, null), rows, RowValues.EMPTY, Set.of(), entity));
         }
         RowWrite update = update(entity, rows, written, assigned);
         return session instanceof EventSource || mutation.statements().arePlainUpdates() || !Callers.isUpsert()
@@ -100,8 +100,7 @@ final class MutationTranslator {
                 RowSet.matching(table, RowValues.EMPTY),
                 assigned,
                 opaque,
-                entity,
-                true);
+                entity);
     }
 
     private RowWrite update(EntityRow entity, RowSet rows, Set<String> written, RowValues assigned) {
@@ -113,7 +112,7 @@ final class MutationTranslator {
                 && (bound != null || !table.generated().contains(column)));
         Set<String> opaque = new HashSet<>(columns);
         opaque.removeAll(known.columns());
-        if (!written.isEmpty() && !entity.isManagedWithVersion()) {
+        if (!written.isEmpty()) {
             columns.addAll(table.readOnly());
         }
         return new RowWrite(
@@ -122,8 +121,7 @@ final class MutationTranslator {
                 rows,
                 known,
                 opaque,
-                entity,
-                true);
+                entity);
     }
 
     private RowWrite ofCollection(CollectionPersister collection) {
@@ -148,8 +146,7 @@ final class MutationTranslator {
                 RowSet.matching(table, where),
                 assigned,
                 opaque,
-                joinColumns == null ? null : elementOf(collection, where),
-                false);
+                joinColumns == null ? null : elementOf(collection, where));
     }
 
     /** Returns the session's instance of the row that a one-to-many collection updates, or null. */

@@ -14,8 +14,10 @@ import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
 
@@ -67,8 +69,9 @@ final class OwnEntryLocker {
             recordVersion(write, entity, instance, key.get());
         }
         if (mutation.type() == MutationType.UPDATE
-                && context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()) {
-            discardFillIfDeleted(write, instance, key.get());
+                && (context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()
+                        || updatesOnlyVersion(session, entity, instance))) {
+            discardFillOnConflict(write, instance, key.get());
         }
         return true;
     }
@@ -95,8 +98,23 @@ final class OwnEntryLocker {
         }
     }
 
-    /** An update also succeeds for a row that another transaction has soft-deleted. */
-    private static void discardFillIfDeleted(WriteContext write, Object instance, RegionKey key) {
+    /** Returns whether nothing else is dirty, as after a change of a collection. */
+    private static boolean updatesOnlyVersion(
+            SharedSessionContractImplementor session, EntityPersister entity, Object instance) {
+        EntityEntry entry = entity.isVersioned() && session instanceof EventSource
+                ? session.getPersistenceContextInternal().getEntry(instance)
+                : null;
+        if (entry == null || entry.getStatus() == Status.DELETED) {
+            return false;
+        }
+        Object[] loaded = entry.getLoadedState();
+        int[] dirty = loaded == null ? null : entity.findDirty(entity.getValues(instance), loaded, instance, session);
+        int version = entity.getVersionMapping().getVersionAttribute().getStateArrayPosition();
+        return dirty == null || IntStream.of(dirty).allMatch(each -> each == version);
+    }
+
+    /** The update also succeeds if another transaction has soft-deleted the row, or has changed a column that it skips. */
+    private static void discardFillOnConflict(WriteContext write, Object instance, RegionKey key) {
         RoleInvalidator entries = write.invalidator(write.writer());
         RowSnapshot snapshot =
                 RowSnapshot.of(write.session().getPersistenceContextInternal().getEntry(instance));
@@ -126,7 +144,6 @@ final class OwnEntryLocker {
         }
         if (entry == null
                 || mutation.type() == MutationType.INSERT
-                || entity.isVersioned()
                 || !entity.getNaturalIdMapping().isMutable()
                 || write.locks().rows().isNewRow(role.name(), entry.getId())) {
             return true;

@@ -3,7 +3,6 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.TableChange;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,22 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param assigned the new values that are known. A changed column that is missing here gets null, keeps its value, or is {@code opaque}
  * @param opaque the columns that get an unknown value
  * @param entity the session's instance of the only row; null for none
- * @param isByEntity whether it is that entity's own statement, which checks its version
  */
 record RowWrite(
         TableChange change,
         RowSet rows,
         RowValues assigned,
         Set<String> opaque,
-        @Nullable EntityRow entity,
-        boolean isByEntity) {
+        @Nullable EntityRow entity) {
     MutationType type() {
         return change.type();
-    }
-
-    /** Returns the values that the row is certain to have, as far as the entity knows them. */
-    RowValues guaranteed(Collection<String> columns) {
-        return entity != null && isByEntity ? entity.guaranteed(columns) : RowValues.EMPTY;
     }
 
     /**
@@ -47,8 +39,6 @@ record RowWrite(
         if (read != null) {
             updated.retainAll(read);
         }
-        RowValues before = guaranteed(updated);
-        updated.removeIf(column -> before.agrees(assigned, column));
         return updated;
     }
 }

@@ -26,7 +26,7 @@ class SnapshotIsolationTest extends FamilyFixture {
 
     @ParameterizedTest
     @CsvSource({"ON, 1", "OFF, 0"})
-    void startupNamesTheEntitiesWithoutAVersion(String value, int warnings) throws IOException {
+    void startupNamesTheMutableEntities(String value, int warnings) throws IOException {
         url = SharedServers.take(Database.MARIADB).createDatabase() + "&sessionVariables=innodb_snapshot_isolation="
                 + value;
         try (LogLines log = new LogLines("io.concordcache")) {
@@ -34,8 +34,9 @@ class SnapshotIsolationTest extends FamilyFixture {
             assertThat(log.all())
                     .filteredOn(line -> line.contains("lost update"))
                     .hasSize(warnings)
-                    .allMatch(line ->
-                            line.contains("[" + Plain.class.getName() + "]") && line.contains("To save that select"));
+                    .allMatch(
+                            line -> line.contains("[" + Plain.class.getName() + ", " + Versioned.class.getName() + "]")
+                                    && line.contains("To save that select"));
         }
     }
 }

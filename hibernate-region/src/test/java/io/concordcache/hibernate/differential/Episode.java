@@ -161,7 +161,6 @@ final class Episode {
         return step(operation(written), written, written == type && chance(80) ? id : random.nextInt(Step.IDS));
     }
 
-    /** A versioned entity gets no bulk update, which would change it and keep its version. */
     private Operation operation(Class<?> written) {
         boolean isVersioned =
                 Attributes.fields(written).stream().anyMatch(field -> field.isAnnotationPresent(Version.class));
@@ -173,7 +172,7 @@ final class Episode {
                     ? Step.pick(List.of(Operation.DELETE_REFERENCE, Operation.BULK_DELETE), random)
                     : Operation.DELETE;
         }
-        if (chance(blindPercent) && !isVersioned) {
+        if (chance(blindPercent)) {
             return Operation.BULK_UPDATE;
         }
         if (chance(8)) {

@@ -218,15 +218,25 @@ class LostUpdateTest extends WalletFixture {
     }
 
     @Test
-    void versionedAndImmutableEntitiesKeepTheirHits() {
+    void aVersionDoesNotProtectAgainstSqlThatKeepsIt() {
         openWith("ON", Map.of());
-        Consumer<Session> read = session -> {
-            session.find(Bank.class, 1L);
-            session.find(Till.class, 1L);
-            session.createSelectionQuery("from Bank", Bank.class)
-                    .setCacheable(true)
-                    .list();
-        };
+        warm(session -> session.find(Holder.class, 1L));
+
+        assertRefused(
+                "versioned",
+                () -> node.inTransaction(session -> {
+                    Holder holder = session.find(Holder.class, 1L);
+                    other.inTransaction(
+                            second -> second.createNativeMutationQuery("update Holder set spare_id = 1 where id = 1")
+                                    .executeUpdate());
+                    holder.main = null;
+                }));
+    }
+
+    @Test
+    void immutableEntitiesKeepTheirHits() {
+        openWith("ON", Map.of());
+        Consumer<Session> read = session -> session.find(Till.class, 1L);
         warm(read);
         warm(Read.FIND::in);
 
