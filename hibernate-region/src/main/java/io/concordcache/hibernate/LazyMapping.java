@@ -6,18 +6,22 @@ import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.UnseenWriteReport;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
+import io.concordcache.hibernate.mapping.WatchedTableAnalyzer;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.hibernate.boot.Metadata;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** Analyzes the mapping on first use, because it is incomplete while integrators run, and then releases Hibernate's boot model. Thread-safe. */
 final class LazyMapping {
-    record Result(CacheMapping mapping, DatabaseProbe database, List<WatchedTable> watchedTables) {}
+    record Result(
+            CacheMapping mapping,
+            DatabaseProbe database,
+            List<WatchedTable> watchedTables,
+            List<WatchedTable> mappedTables) {}
 
     private final SessionFactoryImplementor factory;
     private final RegionSettings settings;
@@ -43,9 +47,12 @@ final class LazyMapping {
             CacheMapping mapping = new CacheMapping(metadata, factory);
             List<WatchedTable> watched = WatchedTableSelector.select(
                     metadata, factory, mapping, settings, Set.of(OutboxRow.class.getName(), LeaseRow.class.getName()));
-            UnseenWriteReport report = new UnseenWriteReport(
-                    mapping, settings, watched.stream().map(WatchedTable::name).collect(Collectors.toSet()));
-            result = new Result(mapping, new DatabaseProbe(factory, mapping, settings, replicas, report), watched);
+            UnseenWriteReport report = new UnseenWriteReport(settings);
+            result = new Result(
+                    mapping,
+                    new DatabaseProbe(factory, mapping, settings, replicas, report),
+                    watched,
+                    new WatchedTableAnalyzer(metadata, factory, mapping).mappedTables());
             metadata = null;
         }
         return Objects.requireNonNull(result);

@@ -260,7 +260,8 @@ final class SessionFactoryCache implements RegionContext {
 
     private void subscribe() {
         if (subscriptions.isEmpty()) {
-            Subscriber subscriber = new FactorySubscriber(this, new WriteTranslator(this));
+            Subscriber subscriber = new FactorySubscriber(
+                    this, new WriteTranslator(this, requireIntegration().get().mappedTables()));
             observers.forEach(observer -> subscriptions.add(observer.subscribe(subscriber)));
             if (NodeRegistry.isConfinedToJvm(store().store())) {
                 subscriptions.add(JdbcObserver.subscribeToAll(subscriber));

@@ -114,7 +114,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers(
                     "compat", "mapping", "config", "codec", "store", "transaction", "region", "read", "access")
             .whereLayer("change")
-            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "region")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "region", "write")
             .whereLayer("mapping")
             .mayOnlyAccessLayers("compat", "sql")
             .whereLayer("sql")

@@ -16,12 +16,12 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.write.RowReaders;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreMetrics;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the keys, roles and query spaces that changed rows invalidate. Thread-safe. */
@@ -154,30 +153,16 @@ final class ChangeTranslator {
 
     private boolean affects(RowChange change, WatchedTable table, Dependency dependency) {
         MutationType type = change.type();
-        if (type == null) {
-            return true;
-        }
-        if (dependency.role().kind() == Role.Kind.ENTITY && dependency.use() == Dependency.Use.PRIMARY_ROW) {
-            // A new row in the table of a joined subclass may change the class of an existing entity.
-            return type != MutationType.INSERT || entity(dependency.role()).hasSubclasses();
-        }
-        Set<String> columns = change.columns();
-        return dependency.isAffectedBy(new TableChange(
-                table.name(),
-                type,
-                columns != null && Collections.disjoint(columns, table.identityColumns()) ? columns : null));
+        return type == null
+                || RowReaders.affects(
+                        context, new TableChange(table.name(), type, change.columns()), table, dependency);
     }
 
     private void addKeys(RowChange change, WatchedTable table, Dependency dependency, Set<Outbox.Item> items) {
         RoleHandle role = context.handleOf(dependency.role());
         Outbox.Item wholeRole = new Outbox.Item(role, null);
-        List<WatchedTable.Key> keys = table.keys().stream()
-                .filter(key -> key.role().equals(dependency.role()))
-                .toList();
-        if (keys.isEmpty()
-                || change.type() == null
-                || !(dependency.isPerEntry() || dependency.use() == Dependency.Use.ELEMENTS)
-                || context.mapping().loaderSql(dependency.role()) != null) {
+        List<WatchedTable.Key> keys = RowReaders.keysOf(context, table, dependency);
+        if (keys.isEmpty() || change.type() == null) {
             items.add(wholeRole);
         } else if (!items.contains(wholeRole)) {
             try {
@@ -218,9 +203,5 @@ final class ChangeTranslator {
                 ? ColumnType.UNKNOWN
                 : schema.columns().getOrDefault(table.name() + "." + SqlNames.normalize(name), ColumnType.UNKNOWN);
         return image.get(name).map(text -> column.parse(text, type));
-    }
-
-    private EntityPersister entity(Role role) {
-        return context.sessionFactory().getMappingMetamodel().getEntityDescriptor(role.name());
     }
 }

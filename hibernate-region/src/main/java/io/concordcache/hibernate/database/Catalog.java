@@ -47,13 +47,11 @@ interface Catalog {
     Map<TableName, ViewSources> views() throws SQLException;
 
     /**
-     * Returns the triggers that write other tables, in the schemas of the described tables.
+     * Reads what writes and calls cause.
      *
-     * @param namespaces further catalogs or schemas to search
+     * @param namespaces the catalogs or schemas that may have cached data, besides those of the described tables
      */
-    default Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
-        return Set.of();
-    }
+    WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException;
 
     /** Returns {@link DatabaseSchema#restricted}. */
     default Set<String> restricted() throws SQLException {

@@ -44,6 +44,7 @@ public final class DatabaseProbe {
     private final UnseenWriteReport unseenWrites;
     private final KnownSchema known;
     private final LateTables lateTables;
+    private final CatalogRefresher refresher;
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
@@ -76,6 +77,7 @@ public final class DatabaseProbe {
                         && !CacheMapping.hasTenants(factory));
         known = new KnownSchema(factory, mapping, visibility, unseenWrites);
         lateTables = new LateTables(factory, mapping, known, visibility);
+        refresher = new CatalogRefresher(factory, known, lateTables);
     }
 
     /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
@@ -137,6 +139,31 @@ public final class DatabaseProbe {
     public @Nullable DatabaseSchema schema() {
         probeInBackground();
         return known.schema();
+    }
+
+    /** Makes all writes count as unreadable, until a later call of {@link #rereadCatalog} has succeeded. Does not block. */
+    public void distrustCatalog() {
+        refresher.distrust();
+    }
+
+    /** Returns whether the schema may have changed since it was read. */
+    public boolean isCatalogOutdated() {
+        return refresher.isOutdated();
+    }
+
+    /**
+     * Reads the whole catalog again and publishes it, which drops the plans of statements.
+     *
+     * @param connection one that sees the committed schema, as from {@link Connections#run}
+     * @throws SQLException if the old catalog remains, also because it has never been read
+     */
+    public void rereadCatalog(Connection connection) throws SQLException {
+        refresher.reread(connection);
+    }
+
+    /** Rereads the catalog in the background if that is due, because a statement has used a name that it lacks. */
+    public void lookForNewObjects() {
+        refresher.rereadIfDue();
     }
 
     /** Returns null if a select may take locks at READ COMMITTED. It is known no later than the schema. */
@@ -207,7 +234,7 @@ public final class DatabaseProbe {
                 connection.rollback();
             }
         }
-        DatabaseSchema found = known.readAll(connection, JdbcCatalog::new);
+        DatabaseSchema found = known.readAll(connection, each -> new JdbcCatalog(each, hiddenTriggers));
         visibility.start(null);
         return found;
     }

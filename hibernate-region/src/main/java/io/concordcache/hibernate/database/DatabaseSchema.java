@@ -6,6 +6,7 @@ import io.concordcache.hibernate.mapping.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the database reported about the mapped tables.
@@ -19,7 +20,7 @@ import java.util.Set;
  * @param restricted the tables and views, mapped or not, in which row-level security hides rows from the application. Each is listed as {@code schema.name},
  *     and by its name if the search path finds it
  * @param views those that the mapping reads, by their qualified names in it
- * @param triggers those of any table, mapped or not, that write other tables
+ * @param writes null until the database has been asked
  */
 public record DatabaseSchema(
         List<Cascade> cascades,
@@ -31,9 +32,9 @@ public record DatabaseSchema(
         Map<String, Traits> traits,
         Set<String> restricted,
         Map<String, View> views,
-        Set<Trigger> triggers) {
+        @Nullable WriteCatalog writes) {
     /** Stands for all columns of a table. */
-    static final String ANY_COLUMN = "*";
+    public static final String ANY_COLUMN = "*";
 
     /**
      * Further facts about a table.
@@ -52,17 +53,17 @@ public record DatabaseSchema(
             Set<Set<String>> indexed) {}
 
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
-        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), Map.of(), Set.of());
+        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), Map.of(), null);
     }
 
     /** Returns only what must still invalidate while some tables are read again. */
     DatabaseSchema forgetting(Set<String> tables) {
         return new DatabaseSchema(
-                cascades, Map.of(), tables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), views, Set.of());
+                cascades, Map.of(), tables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), views, writes);
     }
 
     DatabaseSchema withUnknownTables(Set<String> tables) {
         return new DatabaseSchema(
-                cascades, columns, tables, defaulted, computed, unreadableTables, traits, restricted, views, triggers);
+                cascades, columns, tables, defaulted, computed, unreadableTables, traits, restricted, views, writes);
     }
 }

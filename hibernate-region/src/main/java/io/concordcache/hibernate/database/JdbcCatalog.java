@@ -1,8 +1,11 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -14,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security, and names the tables of views only on H2. */
+/** Reads JDBC metadata, with calls for each table. It tells nothing about the source of triggers or about row-level security, and names the tables of views only on H2. */
 final class JdbcCatalog implements Catalog {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcCatalog.class);
 
@@ -33,12 +37,18 @@ final class JdbcCatalog implements Catalog {
 
     private final Connection connection;
     private final DatabaseMetaData database;
+    private final DatabaseSettings.Handling hiddenTriggers;
     private final Map<@Nullable String, Map<String, List<Relation>>> relationsByCatalog = new HashMap<>();
     private final List<TableName> described = new ArrayList<>();
 
     private record Relation(String schema, String name, boolean isView) {}
 
     JdbcCatalog(Connection connection) throws SQLException {
+        this(connection, DatabaseSettings.Handling.RESPECT);
+    }
+
+    JdbcCatalog(Connection connection, DatabaseSettings.Handling hiddenTriggers) throws SQLException {
+        this.hiddenTriggers = hiddenTriggers;
         this.connection = connection;
         database = connection.getMetaData();
     }
@@ -169,6 +179,13 @@ final class JdbcCatalog implements Catalog {
         } catch (SQLException e) {
             LOG.debug("Cannot read the indexes of {}", name.name(), e); // some drivers refuse that for a view
         }
+    }
+
+    @Override
+    public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
+        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.H2, hiddenTriggers);
+        JdbcWrites.read(connection, found);
+        return found;
     }
 
     @Override

@@ -76,6 +76,11 @@ final class KnownSchema {
     /** Reads all tables from a catalog, which later readings use too. Does not publish the result. */
     DatabaseSchema readAll(Connection connection, Connections.Work<Catalog> chosen) throws SQLException {
         catalogs = chosen;
+        return readAll(connection);
+    }
+
+    /** Reads all tables from the catalog of the first reading. Does not publish the result. */
+    DatabaseSchema readAll(Connection connection) throws SQLException {
         return read(connection, empty, empty.unknownTables());
     }
 
@@ -127,6 +132,6 @@ final class KnownSchema {
         possibleViews.update(found);
         schema = found;
         visibility.update(found);
-        unseenWrites.update(found, graph);
+        unseenWrites.update(graph);
     }
 }

@@ -220,6 +220,18 @@ public final class LateTables {
         return result.completeOnTimeout(false, POOL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /** Reads all tables again. Returns false if another reading has been published meanwhile, which may be older. */
+    @SuppressWarnings("ReferenceEquality") // a compare-and-set
+    boolean readAll(Connection connection) throws SQLException {
+        DatabaseSchema before = Objects.requireNonNull(published.schema());
+        DatabaseSchema after = published.readAll(connection);
+        update(before, after);
+        DatabaseSchema now = published.schema();
+        sought.clear();
+        soughtInPool.clear();
+        return now == after || after.equals(now);
+    }
+
     private void update(DatabaseSchema before, DatabaseSchema after) {
         Consumer<Readers> listener = published.replace(before, after) ? lateViewListener : null;
         if (listener != null) {

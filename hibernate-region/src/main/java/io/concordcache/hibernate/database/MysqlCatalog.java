@@ -24,7 +24,7 @@ import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code information_schema} of MySQL or MariaDB, with seven statements for each database that has mapped tables or cascades into them. Results
+ * Reads the {@code information_schema} of MySQL or MariaDB, with up to nine statements for each database that has mapped tables or cascades into them. Results
  * are joined here, because MariaDB's views have no indexes.
  */
 final class MysqlCatalog implements Catalog {
@@ -41,11 +41,6 @@ final class MysqlCatalog implements Catalog {
     private static final String TRIGGERS = """
             select event_object_table, event_manipulation, action_statement from information_schema.triggers
             where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
-
-    private static final String ALL_TRIGGERS =
-            "select trigger_name, event_object_table, action_statement from information_schema.triggers where event_object_schema = ?";
-    private static final String ROUTINES =
-            "select routine_name, routine_definition from information_schema.routines where routine_schema = ?";
 
     private static final String INDEXES = """
             select table_name, s.* from information_schema.statistics s
@@ -78,6 +73,8 @@ final class MysqlCatalog implements Catalog {
     /** By database and folded name. */
     private final Set<List<String>> views = new HashSet<>();
 
+    private final MysqlGrants grants = new MysqlGrants();
+
     private @Nullable String current;
     private boolean ignoresCase;
     private boolean isMariadb;
@@ -100,7 +97,7 @@ final class MysqlCatalog implements Catalog {
             ignoresCase = row.getInt(2) != 0;
             isMariadb = row.getString(3).contains("MariaDB");
         });
-        MysqlGrants grants = new MysqlGrants();
+
         if (!isMariadb) { // which shows triggers to all who can fire them
             Connections.forEachRow(connection, "show grants", List.of(), row -> grants.add(row.getString(1)));
         }
@@ -116,7 +113,7 @@ final class MysqlCatalog implements Catalog {
                     byDatabase.computeIfAbsent(each, first -> new HashMap<>()).put(fold(name.name()), table));
         });
         for (Map.Entry<String, Map<String, TableDescription>> each : byDatabase.entrySet()) {
-            describeDatabase(each.getKey(), each.getValue(), grants);
+            describeDatabase(each.getKey(), each.getValue());
         }
     }
 
@@ -135,8 +132,7 @@ final class MysqlCatalog implements Catalog {
         return all;
     }
 
-    private void describeDatabase(String database, Map<String, TableDescription> tables, MysqlGrants grants)
-            throws SQLException {
+    private void describeDatabase(String database, Map<String, TableDescription> tables) throws SQLException {
         query(TABLES, database, tables, (table, row) -> {
             table.exists = true;
             boolean isView = row.getString(3).equals("VIEW");
@@ -227,26 +223,18 @@ final class MysqlCatalog implements Catalog {
     }
 
     @Override
-    public Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
+    public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
         Set<String> databases = new HashSet<>(namespaces);
         databasesOfTables.values().forEach(databases::addAll);
         Stream.ofNullable(current).forEach(databases::add);
-        TriggerSources found = new TriggerSources(SqlSyntax.MYSQL);
-        for (String database : databases) {
-            Connections.forEachRow(
-                    connection,
-                    ALL_TRIGGERS,
-                    List.of(database),
-                    row -> found.addTrigger(row.getString(1), row.getString(2), row.getString(3)));
-        }
-        for (String database : found.hasTriggers() ? databases : Set.<String>of()) {
-            Connections.forEachRow(
-                    connection,
-                    ROUTINES,
-                    List.of(database),
-                    row -> found.addRoutine(row.getString(1), row.getString(2)));
-        }
-        return found.examine(databases);
+        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.MYSQL, hiddenTriggers);
+        databases.forEach(found::addOwnSchema);
+        MysqlWrites.read(
+                connection,
+                databases,
+                (database, table) -> !isMariadb && !grants.showsTriggers(fold(database), fold(table)),
+                found);
+        return found;
     }
 
     @Override

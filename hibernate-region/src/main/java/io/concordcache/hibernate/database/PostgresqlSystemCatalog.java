@@ -1,9 +1,11 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
+import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code pg_catalog} with at most nine statements, which need no privileges and run on a standby. */
@@ -254,9 +257,11 @@ final class PostgresqlSystemCatalog implements Catalog {
     }
 
     @Override
-    public Set<Trigger> triggers(Set<String> namespaces) throws SQLException {
-        schemas.addAll(namespaces);
-        return PostgresqlTriggers.read(connection, schemas);
+    public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
+        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.POSTGRESQL, DatabaseSettings.Handling.RESPECT);
+        Stream.concat(schemas.stream(), namespaces.stream()).forEach(found::addOwnSchema);
+        PostgresqlWrites.read(connection, this::mappedName, found);
+        return found;
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.boot.model.naming.Identifier;
 import org.hibernate.boot.model.relational.QualifiedTableName;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the schema from a catalog, because one from migration scripts may differ from the mapping. Serves one reading. */
 final class SchemaReader {
@@ -30,6 +31,7 @@ final class SchemaReader {
     private final Catalog catalog;
     private final CacheMapping mapping;
     private final Set<Catalog.TableName> visited = new HashSet<>();
+    private final Set<String> schemasOfViews = new HashSet<>();
     private final Set<Cascade> cascades = new LinkedHashSet<>();
 
     SchemaReader(Connection connection, Catalog catalog, CacheMapping mapping) throws SQLException {
@@ -83,17 +85,25 @@ final class SchemaReader {
         Set<String> names = new HashSet<>();
         for (Catalog.TableName table : sources.tables) {
             names.add(SqlNames.normalize(table.name()));
+            Stream.ofNullable(table.schema() == null ? table.catalog() : table.schema())
+                    .forEach(schemasOfViews::add);
             readCascadesInto(table);
         }
         return new View(names, sources.isComplete, sources.baseTables.size() > 1);
     }
 
-    private Set<Trigger> readTriggers() throws SQLException {
-        Set<String> namespaces = new HashSet<>();
+    /** Adds to the cascades those that only fire triggers. */
+    private WriteCatalog readWrites(@Nullable WriteCatalog known) throws SQLException {
+        Set<String> namespaces = new HashSet<>(known == null ? Set.of() : known.ownSchemas());
         for (Identifier each : mapping.namespaces()) {
             namespaces.add(storedName(each));
         }
-        return catalog.triggers(namespaces);
+        namespaces.addAll(schemasOfViews);
+        WriteCatalogBuilder found = catalog.writes(namespaces);
+        for (Catalog.TableName table : found.tablesWithTriggers()) {
+            readCascadesInto(table);
+        }
+        return found.build().withCascades(Set.copyOf(cascades));
     }
 
     private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found, Map<String, View> views)
@@ -124,21 +134,13 @@ final class SchemaReader {
         });
         Set<String> restricted = new HashSet<>(known.restricted());
         restricted.addAll(catalog.restricted());
-        Set<Trigger> triggers = new HashSet<>(known.triggers());
-        if (!unknown.equals(known.unknownTables())) {
-            triggers.addAll(readTriggers());
+        List<Cascade> intoMapped = List.copyOf(cascades);
+        WriteCatalog writes = known.writes();
+        if (writes == null || !unknown.equals(known.unknownTables())) {
+            writes = readWrites(writes);
         }
         return new DatabaseSchema(
-                List.copyOf(cascades),
-                columns,
-                unknown,
-                defaulted,
-                computed,
-                unreadable,
-                traits,
-                restricted,
-                views,
-                triggers);
+                intoMapped, columns, unknown, defaulted, computed, unreadable, traits, restricted, views, writes);
     }
 
     private String storedName(Identifier name) throws SQLException {

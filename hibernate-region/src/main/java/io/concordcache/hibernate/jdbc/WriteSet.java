@@ -25,9 +25,8 @@ final class WriteSet {
             plan.addKeysTo(changesOf(subscriber), parameters);
             return;
         }
-        if (plan.traits().contains(SqlTrait.BEGINS)) {
-            traits.remove(SqlTrait.ENDS);
-        }
+        traits.remove(SqlTrait.ENDS); // only the last statement of a batch tells
+        lastPlan = null;
         traits.addAll(plan.traits());
         if (plan.writes() || plan.traits().contains(SqlTrait.CHANGES_SCHEMA)) {
             plan.addTo(changesOf(subscriber), parameters);

@@ -2,16 +2,13 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Normalizes SQL identifiers by dropping quotes, qualifiers and case. Two tables may get the same name, which only causes needless invalidations.
  */
 public final class SqlNames {
-    private static final Pattern QUOTES = Pattern.compile("[\"`\\[\\]]");
 
     private SqlNames() {}
 
@@ -22,10 +19,7 @@ public final class SqlNames {
     }
 
     public static String normalize(String identifier) {
-        String name = identifier.substring(identifier.lastIndexOf('.') + 1);
-        boolean isQuoted =
-                name.indexOf('"') >= 0 || name.indexOf('`') >= 0 || name.indexOf('[') >= 0 || name.indexOf(']') >= 0;
-        return (isQuoted ? QUOTES.matcher(name).replaceAll("") : name).toLowerCase(Locale.ROOT);
+        return SqlText.normalize(identifier);
     }
 
     /** Returns the normalized {@linkplain SqlText#words words} that a fragment of a mapping has in any database. */

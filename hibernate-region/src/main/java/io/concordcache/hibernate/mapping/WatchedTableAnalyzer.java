@@ -83,6 +83,14 @@ public final class WatchedTableAnalyzer {
         return List.copyOf(tables);
     }
 
+    /** Returns all tables that the mapping defines. */
+    public List<WatchedTable> mappedTables() {
+        return metadata.collectTableMappings().stream()
+                .filter(Table::isPhysicalTable)
+                .map(table -> ofMapped(table, List.of()))
+                .toList();
+    }
+
     private String rootOf(Role role) {
         return role.kind() == Role.Kind.COLLECTION
                 ? metadata.getCollectionBinding(role.name())

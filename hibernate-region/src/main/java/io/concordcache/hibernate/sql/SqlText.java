@@ -3,6 +3,7 @@ package io.concordcache.hibernate.sql;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
 public final class SqlText {
     private static final Pattern QUALIFIER_PLACEHOLDER = Pattern.compile("\\{h-(?:schema|catalog|domain)}");
     private static final Pattern DOLLAR_PLACEHOLDER = Pattern.compile("\\$(?:PlaceHolder|element|index)\\$");
+    private static final Pattern QUOTES = Pattern.compile("[\"`\\[\\]]");
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]++");
 
     private final String sql;
@@ -42,6 +44,14 @@ public final class SqlText {
         String unqualified =
                 QUALIFIER_PLACEHOLDER.matcher(sql.replace("\\:", ":")).replaceAll("");
         return of(DOLLAR_PLACEHOLDER.matcher(unqualified).replaceAll("{alias}"), syntax);
+    }
+
+    /** Returns an identifier in lower case, without its qualifiers and quotes. */
+    public static String normalize(String identifier) {
+        String name = identifier.substring(identifier.lastIndexOf('.') + 1);
+        boolean isQuoted =
+                name.indexOf('"') >= 0 || name.indexOf('`') >= 0 || name.indexOf('[') >= 0 || name.indexOf(']') >= 0;
+        return (isQuoted ? QUOTES.matcher(name).replaceAll("") : name).toLowerCase(Locale.ROOT);
     }
 
     public boolean isReadable() {

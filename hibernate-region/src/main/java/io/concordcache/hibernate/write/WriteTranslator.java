@@ -1,20 +1,53 @@
 package io.concordcache.hibernate.write;
 
-import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.WriteCatalog;
+import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
+import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
-import io.concordcache.hibernate.sql.SqlTrait;
-import io.concordcache.hibernate.store.RegionHandle;
-import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.hibernate.transaction.ChangeSink;
+import io.concordcache.hibernate.sql.SqlReader;
+import io.concordcache.hibernate.sql.SqlSummary;
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what a statement changes in the cache of one session factory. Thread-safe. */
 public final class WriteTranslator {
-    private final RegionContext context;
+    private static final int MAX_TEMPORARY_TABLES = 1_000;
 
-    public WriteTranslator(RegionContext context) {
+    private final RegionContext context;
+    private final SqlSyntax syntax;
+    private final Map<String, List<WatchedTable>> tables;
+
+    /** The names under which the application has created temporary tables, which no catalog shows. */
+    private final Set<String> temporaryTables = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable Plans plans;
+
+    /** The plans for one state of the catalog. */
+    private record Plans(
+            @Nullable DatabaseSchema schema,
+            boolean isOutdated,
+            WriteEffects.Database database,
+            PlanCache ofApplication,
+            PlanCache ofHibernate) {}
+
+    /** @param mapped all tables of the mapping */
+    public WriteTranslator(RegionContext context, List<WatchedTable> mapped) {
         this.context = context;
+        syntax = SqlSyntax.of(context.sessionFactory().getJdbcServices().getDialect());
+        tables = mapped.stream().collect(Collectors.groupingBy(WatchedTable::name));
     }
 
     /**
@@ -23,30 +56,100 @@ public final class WriteTranslator {
      * @param isReported whether this factory's Hibernate has prepared it, so that its own writes and their cascades are locked already
      */
     public WritePlan planOf(String sql, boolean isReported) {
-        return isReported || sql.regionMatches(true, 0, "select", 0, 6) || sql.contains("concord_")
-                ? WritePlan.NOTHING
-                : new WritePlan(
-                        anything().fixed(),
-                        List.of(),
-                        sql.matches("(?is)(insert|update|delete).*") ? Set.of() : Set.of(SqlTrait.MAY_COMMIT));
+        Plans current = plans();
+        PlanCache cache = isReported ? current.ofHibernate : current.ofApplication;
+        WritePlan plan = cache.get(sql);
+        if (plan == null) {
+            SqlSummary statement = SqlReader.read(sql, syntax);
+            addTemporaryTables(statement.temporaryTables());
+            // Until the schema is first read, Hibernate's statements have precautions of their own.
+            WriteEffects effects = new WriteEffects(
+                    isReported && current.schema == null ? onlyCalls(statement) : statement,
+                    isReported,
+                    current.database);
+            plan = planOf(effects, current);
+            cache.put(sql, plan);
+        }
+        return plan;
+    }
+
+    private static SqlSummary onlyCalls(SqlSummary statement) {
+        return new SqlSummary(
+                List.of(),
+                Set.of(),
+                statement.procedures(),
+                statement.temporaryTables(),
+                statement.droppedTables(),
+                statement.traits(),
+                statement.isOpaque());
+    }
+
+    private void addTemporaryTables(Set<String> names) {
+        if (temporaryTables.size() + names.size() > MAX_TEMPORARY_TABLES) {
+            temporaryTables.clear();
+        }
+        temporaryTables.addAll(names);
     }
 
     /** Returns the plan of a change through the updatable result of a query. */
     public WritePlan planOfRowChange(String query) {
-        return anything();
+        List<SqlWrite> writes = SqlText.of(query, syntax)
+                .<List<String>>agreed(
+                        tokens -> SqlSources.relations(tokens).stream()
+                                .map(name -> SqlNames.normalize(name.joined()))
+                                .toList(),
+                        List.of())
+                .stream()
+                .flatMap(table -> SqlWrite.ofAnyChange("", table).stream())
+                .toList();
+        Plans current = plans();
+        return planOf(
+                new WriteEffects(writes.isEmpty() ? SqlSummary.OPAQUE : SqlSummary.of(writes), false, current.database),
+                current);
     }
 
     /** Returns the plan that changes all roles and query spaces. */
     public WritePlan anything() {
-        return new WritePlan(List.of(this::addAll), List.of(), Set.of());
+        PlanBuilder plan = new PlanBuilder(context, tables);
+        plan.addAnything();
+        return plan.build(Set.of());
     }
 
-    private void addAll(ChangeSink changes) {
-        context.mapping().cachedRoles().forEach(role -> changes.addRole(context.handleOf(role)));
-        if (context.sessionFactory().getCache().getTimestampsCache().getRegion() instanceof RegionHandle region) {
-            context.database().graph().tables().stream()
-                    .flatMap(table -> context.database().graph().querySpacesOf(table).stream())
-                    .forEach(space -> changes.addKey(RoleHandle.ofRegion(region), KeyCodec.ofQuerySpace(space)));
+    private WritePlan planOf(WriteEffects effects, Plans current) {
+        PlanBuilder plan = new PlanBuilder(context, tables);
+        if (effects.hasUnknownNames() && !current.isOutdated) {
+ plan.lookForNewObjects();
+ }
+ if (effects.isOpaque()) {
+            plan.addAnything();
+        } else {
+            effects.writes().forEach(write -> plan.add(write, Objects.requireNonNull(current.schema)));
         }
+        return plan.build(effects.traits());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
+    private Plans plans() {
+        DatabaseProbe database = context.database();
+        boolean isOutdated = database.isCatalogOutdated();
+        DatabaseSchema schema = database.schema();
+        Plans known = plans;
+        if (known == null || known.schema != schema || known.isOutdated != isOutdated) {
+            WriteCatalog catalog = schema == null || isOutdated ? null : schema.writes();
+            List<Cascade> cascades = schema == null || catalog == null
+                    ? List.of()
+                    : Stream.concat(schema.cascades().stream(), catalog.cascades().stream())
+                            .distinct()
+                            .toList();
+            known = new Plans(
+                    schema,
+                    isOutdated,
+                    new WriteEffects.Database(
+                            catalog, context.mapping().graph().cascades(cascades), temporaryTables::contains),
+                    new PlanCache(),
+                    new PlanCache());
+            plans = known;
+        }
+        return known;
     }
 }

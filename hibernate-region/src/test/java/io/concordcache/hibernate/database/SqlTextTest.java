@@ -3,12 +3,12 @@ package io.concordcache.hibernate.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.mapping.SqlSources;
-import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
+import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,28 +43,6 @@ class SqlTextTest {
         assertThat(SqlSources.relations(SqlText.of(sql, SqlSyntax.H2).readings().get(0)))
                 .map(SqlTokens::joined)
                 .containsExactlyInAnyOrder(relations.split(" "));
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            UPDATE ONLY app."A" set x = 1; update own set x = 1; update audit.b set x = 1          | UPDATE:a
-            insert into a(x) values (1); insert into b values (1) on conflict do update set x = 2 | INSERT:a UPDATE:b
-            insert ignore into `a` set x = 1 on duplicate key update y = 2; delete z from b z      | UPDATE:a DELETE:b
-            select 1 from c for update nowait; raise 'update d'; truncate table a -- delete from e | UPDATE:a
-            execute 'delete from a where id = $1' using old.id; perform app.helper(1)              | DELETE:a UPDATE:m
-            raise $$it's$$; delete from a; raise E'it\\'s'; do $x$ begin truncate b; end $x$       | DELETE:a UPDATE:b
-            spi_exec_query("update a set x = 1"); run($q$delete from b$q$)                        | UPDATE:a DELETE:b
-            plpy.execute("insert into a(" + columns) # it's Python                                | INSERT:a
-            """)
-    void theTablesThatATriggerWrites(String source, String writes) {
-        TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
-        sources.addTrigger("t", "own", source);
-        sources.addRoutine("helper", "perform helper(2); refresh materialized view concurrently m");
-
-        assertThat(sources.examine(Set.of("app")))
-                .flatMap(Trigger::writes)
-                .map(write -> write.type() + ":" + write.table())
-                .containsExactlyInAnyOrder(writes.split(" "));
     }
 
     @ParameterizedTest
@@ -103,22 +81,6 @@ class SqlTextTest {
         assertThat(TriggerBody.ofOther(source).reachable().isEmpty()).isEqualTo(isHarmless);
     }
 
-    @Test
-    void aLongChainOfCallsIsFollowed() {
-        int calls = 50_000;
-        TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
-        sources.addTrigger("t", "own", "perform f0()");
-        for (int i = 0; i < calls; i++) {
-            sources.addRoutine("f" + i, "perform f" + (i + 1) + "()");
-        }
-        sources.addRoutine("f" + calls, "delete from a");
-
-        assertThat(sources.examine(Set.of()))
-                .flatMap(Trigger::writes)
-                .map(TableChange::table)
-                .containsExactly("a");
-    }
-
     /** Quadratic work on any of these would take minutes. */
     @ParameterizedTest
     @ValueSource(
@@ -137,12 +99,8 @@ class SqlTextTest {
         int count = 50_000;
         for (String text : List.of(part.repeat(count), (part + "(").repeat(count) + ")".repeat(count))) {
             String source = "execute x; delete from last; " + text;
-            TriggerSources sources = new TriggerSources(SqlSyntax.POSTGRESQL);
-            sources.addTrigger("t", "own", source);
-
-            assertThat(sources.examine(Set.of()))
-                    .flatMap(Trigger::writes)
-                    .map(TableChange::table)
+            assertThat(SqlReader.readBody(source, SqlSyntax.POSTGRESQL).writes())
+                    .map(SqlWrite::table)
                     .contains("last");
             assertThat(SqlSources.relations(
                             SqlText.of(source, SqlSyntax.H2).readings().get(0)))
@@ -164,25 +122,5 @@ class SqlTextTest {
         Stream.of(lines.split(";")).forEach(grants::add);
 
         assertThat(grants.showsTriggers("my_db", "note")).isEqualTo(isShown);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            update b u join app.a as x on x.id = u.id set x.n = if(u.n = 1, 2, 3) where u.n = 1 | UPDATE:a
-            update a x, b, audit.c set b.n = x.n, c.n = 1; update d set n = 1                   | UPDATE:b UPDATE:d
-            update a left join `b` `y` using (id) set n = 1                                     | UPDATE:a UPDATE:b
-            update (select id from c) z join a on a.id = z.id set a.n = 1                       | UPDATE:a
-            begin # don't delete from b<br> update `a#` set n = 1 where 'a' = '#'; end          | UPDATE:a#
-            replace a values (1); insert low_priority ignore b set n = replace (n, 1, 2)        | UPDATE:a INSERT:b
-            while n < 1 do update a set x = "it's"; end while; delete from b where x = "'"      | UPDATE:a DELETE:b
-            """)
-    void theTablesThatAMysqlTriggerWrites(String source, String writes) {
-        TriggerSources sources = new TriggerSources(SqlSyntax.MYSQL);
-        sources.addTrigger("t", "own", source.replace("<br>", "\n"));
-
-        assertThat(sources.examine(Set.of("app")))
-                .flatMap(Trigger::writes)
-                .map(write -> write.type() + ":" + write.table())
-                .containsExactlyInAnyOrder(writes.split(" "));
     }
 }

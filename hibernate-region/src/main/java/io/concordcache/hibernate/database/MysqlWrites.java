@@ -1,0 +1,99 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what MySQL or MariaDB does in answer to writes and calls, with up to four statements for each database. */
+final class MysqlWrites {
+    private static final String TABLES =
+            "select table_name, table_type, engine from information_schema.tables where table_schema = ?";
+    private static final String VIEWS =
+            "select table_name, view_definition from information_schema.views where table_schema = ?";
+    private static final String TRIGGERS =
+            "select event_object_table, event_manipulation, action_statement from information_schema.triggers where event_object_schema = ?";
+    private static final String ROUTINES =
+            "select routine_name, routine_definition, sql_data_access, sql_mode from information_schema.routines where routine_schema = ?";
+
+    private static final Pattern TRANSACTIONAL = Pattern.compile("(?i)innodb|rocksdb|tokudb|ndb.*");
+
+    private MysqlWrites() {}
+
+    /**
+     * Also reads the databases into which the triggers and routines of the given ones write.
+     *
+     * @param hidesTriggers tests a database and a table
+     */
+    static void read(
+            Connection connection,
+            Set<String> databases,
+            BiPredicate<String, String> hidesTriggers,
+            WriteCatalogBuilder found)
+            throws SQLException {
+        Set<String> done = new HashSet<>();
+        for (Set<String> due = databases; !due.isEmpty(); ) {
+            for (String database : due) {
+                readDatabase(connection, database, hidesTriggers, found);
+                done.add(SqlNames.normalize(database));
+            }
+            due = new HashSet<>(found.writtenSchemas());
+            due.removeAll(done);
+        }
+    }
+
+    private static void readDatabase(
+            Connection connection,
+            String database,
+            BiPredicate<String, String> hidesTriggers,
+            WriteCatalogBuilder found)
+            throws SQLException {
+        List<String> name = List.of(database);
+        Set<String> views = new HashSet<>();
+        Connections.forEachRow(connection, TABLES, name, row -> {
+            String table = row.getString(1);
+            found.addRelation(database, table);
+            if (row.getString(2).contains("VIEW")) {
+                views.add(table);
+                return;
+            }
+            if (hidesTriggers.test(database, table)) {
+                found.addHiddenTriggers(table);
+            }
+            if (!TRANSACTIONAL.matcher(String.valueOf(row.getString(3))).matches()) {
+                found.addTrait(table, WriteCatalog.Trait.COMMITS_AT_ONCE);
+            }
+        });
+        if (!views.isEmpty()) {
+            Connections.forEachRow(connection, VIEWS, name, row -> {
+                views.remove(row.getString(1));
+                found.addView(row.getString(1), row.getString(2));
+            });
+            views.forEach(hidden -> found.addView(hidden, null));
+        }
+        Connections.forEachRow(
+                connection,
+                TRIGGERS,
+                name,
+                row -> found.addTrigger(
+                        new Catalog.TableName(database, null, row.getString(1)),
+                        row.getString(2),
+                        source(row.getString(3))));
+        Connections.forEachRow(connection, ROUTINES, name, row -> {
+            // In Oracle's mode, a call needs no keyword.
+            String source = String.valueOf(row.getString(4)).contains("ORACLE") ? null : source(row.getString(2));
+            boolean onlyReads =
+                    row.getString(3).equals("NO SQL") || row.getString(3).equals("READS SQL DATA");
+            found.addRoutine(row.getString(1), source == null && onlyReads ? "" : source);
+        });
+    }
+
+    private static @Nullable String source(@Nullable String shown) {
+        return shown == null || shown.isBlank() ? null : shown;
+    }
+}

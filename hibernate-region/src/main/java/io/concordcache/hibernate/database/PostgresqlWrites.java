@@ -1,0 +1,69 @@
+package io.concordcache.hibernate.database;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Reads what PostgreSQL does in answer to writes and calls, with one statement that needs no privileges. */
+final class PostgresqlWrites {
+    /**
+     * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink}. An update that moves a row to another partition
+     * deletes and inserts it. The bits of {@code tgtype} are 4 for insert, 8 delete, 16 update and 32 truncate.
+     */
+    private static final String OBJECTS = """
+            with relation as (
+              select c.oid, n.nspname::text, c.relname::text, c.relkind, c.relispartition
+              from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+              where c.relkind in ('r', 'p', 'v', 'm', 'f') and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')),
+            routine as (
+              select p.oid, p.proname::text, p.provolatile, p.prorettype,
+                case when p.provolatile <> 'v' or (l.lanname in ('c', 'internal') and p.proname !~ '^dblink') then ''
+                     when l.lanname = 'sql' and p.prosrc = '' then substring(pg_get_functiondef(p.oid) from '[[:space:]]((?:BEGIN ATOMIC|RETURN ).*)')
+                     when l.lanname in ('sql', 'plpgsql') then p.prosrc end as source
+              from pg_catalog.pg_proc p join pg_catalog.pg_language l on l.oid = p.prolang
+              where p.pronamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace) and p.proname <> 'concord_record_change')
+            select 'relation', nspname, relname, null::text, null::text from relation
+            union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
+            union all select 'routine', '', proname, null, source from routine where prorettype <> 'pg_catalog.trigger'::regtype
+            union all select 'trigger', c.nspname, c.relname,
+                concat(case when g.tgtype & 4 > 0 then 'INSERT' end, case when g.tgtype & 8 > 0 then 'DELETE' end,
+                  case when g.tgtype & 16 > 0 or (c.relispartition and g.tgtype & 12 > 0) then 'UPDATE' end,
+                  case when g.tgtype & 32 > 0 then 'TRUNCATE' end), p.source
+              from pg_catalog.pg_trigger g join relation c on c.oid = g.tgrelid join routine p on p.oid = g.tgfoid
+              where not g.tgisinternal and g.tgenabled <> 'D'
+            union all select 'trigger', c.nspname, c.relname, case r.ev_type when '2' then 'UPDATE' when '3' then 'INSERT' else 'DELETE' end,
+                substring(pg_get_ruledef(r.oid) from '[[:space:]]DO[[:space:]](.*)')
+              from pg_catalog.pg_rewrite r join relation c on c.oid = r.ev_class where r.ev_type <> '1' and r.ev_enabled <> 'D'
+            union all select 'trigger', c.nspname, c.relname, 'INSERT', p.source
+              from pg_catalog.pg_attrdef a join relation c on c.oid = a.adrelid
+              join pg_catalog.pg_depend d on d.classid = 'pg_catalog.pg_attrdef'::regclass and d.objid = a.oid and d.refclassid = 'pg_catalog.pg_proc'::regclass
+              join routine p on p.oid = d.refobjid and p.source is distinct from ''
+            union all select distinct 'source', '', v.relname, c.relname, null::text
+              from pg_catalog.pg_rewrite r join relation v on v.oid = r.ev_class and v.relkind = 'v' and r.ev_type = '1'
+              join pg_catalog.pg_depend d on d.classid = 'pg_catalog.pg_rewrite'::regclass and d.objid = r.oid and d.refclassid = 'pg_catalog.pg_class'::regclass
+              join relation c on c.oid = d.refobjid and c.oid <> v.oid
+            union all select 'relative', '', a.relname, b.relname, null
+              from pg_catalog.pg_inherits i join relation a on a.oid = i.inhrelid join relation b on b.oid = i.inhparent
+            """;
+
+    private PostgresqlWrites() {}
+
+    /** @param mappedName restores a name that the database has shortened */
+    static void read(Connection connection, UnaryOperator<String> mappedName, WriteCatalogBuilder found)
+            throws SQLException {
+        Connections.forEachRow(connection, OBJECTS, List.of(), row -> {
+            String schema = row.getString(2);
+            String name = mappedName.apply(row.getString(3));
+            switch (row.getString(1)) {
+                case "relation" -> found.addRelation(schema, name);
+                case "path" -> found.addOwnSchema(schema);
+                case "routine" -> found.addRoutine(name, row.getString(5));
+                case "trigger" ->
+                    found.addTrigger(new Catalog.TableName(null, schema, name), row.getString(4), row.getString(5));
+                case "source" -> found.addSource(name, mappedName.apply(row.getString(4)));
+                default -> found.addRelatives(name, mappedName.apply(row.getString(4)));
+            }
+        });
+    }
+}

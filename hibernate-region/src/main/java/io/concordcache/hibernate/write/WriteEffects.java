@@ -1,0 +1,235 @@
+package io.concordcache.hibernate.write;
+
+import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.database.WriteCatalog;
+import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.CascadeGraph;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.sql.BuiltInNames;
+import io.concordcache.hibernate.sql.SqlSummary;
+import io.concordcache.hibernate.sql.SqlTrait;
+import io.concordcache.hibernate.sql.SqlValue;
+import io.concordcache.hibernate.sql.SqlWrite;
+import io.concordcache.hibernate.sql.SqlWrite.Rows;
+import io.concordcache.hibernate.sql.SqlWrite.Type;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** All that one statement may write, through routines, triggers, views, partitions and cascades. Does no I/O. */
+final class WriteEffects {
+    /** Concord's own tables, and those of Flyway and Liquibase. */
+    private static final Pattern BOOKKEEPING = Pattern.compile(
+            "concord_(outbox|lease|change|change_cursor)|flyway_schema_history|databasechangelog(lock|history)?");
+
+    /**
+     * What is known of the database.
+     *
+     * @param catalog null if it is unknown or outdated
+     * @param isTemporary tests the names that the catalog lacks
+     */
+    record Database(@Nullable WriteCatalog catalog, CascadeGraph cascades, Predicate<String> isTemporary) {}
+
+    /** @param isReported whether it is locked already, so that only its triggers count */
+    private record Step(SqlWrite write, boolean isReported) {}
+
+    private final Database database;
+    private final Set<SqlWrite> writes = new LinkedHashSet<>();
+    private final Set<SqlTrait> traits = EnumSet.noneOf(SqlTrait.class);
+    private final Set<String> temporaryTables = new HashSet<>();
+    private final Set<String> unknownTables = new HashSet<>();
+    private final Set<String> droppedTables = new HashSet<>();
+    private final Set<Object> seen = new HashSet<>();
+    private final Deque<SqlSummary> bodies = new ArrayDeque<>();
+    private final Deque<Step> steps = new ArrayDeque<>();
+    private boolean isOpaque;
+    private boolean hasUnknownNames;
+
+    /** @param isReported whether the statement's own writes and their cascades are locked already */
+    WriteEffects(SqlSummary statement, boolean isReported, Database database) {
+        this.database = database;
+        traits.addAll(statement.traits());
+        add(statement, isReported);
+        while (!bodies.isEmpty() || !steps.isEmpty()) {
+            if (bodies.isEmpty()) {
+                follow(steps.pop());
+            } else {
+                add(bodies.pop(), false);
+            }
+        }
+        if (!droppedTables.stream().allMatch(this::isTemporary)) {
+            isOpaque = true;
+            traits.add(SqlTrait.CHANGES_SCHEMA);
+        }
+        if (!unknownTables.stream().allMatch(this::isTemporary)) {
+            addUnknownName();
+        }
+        if (isOpaque) {
+            traits.remove(SqlTrait.ENDS);
+        }
+    }
+
+    /** Omits the tables in foreign schemas. */
+    Set<SqlWrite> writes() {
+        return writes;
+    }
+
+    Set<SqlTrait> traits() {
+        return traits;
+    }
+
+    /** Returns whether the statement may write anything. */
+    boolean isOpaque() {
+        return isOpaque;
+    }
+
+    /** Returns whether a newer catalog may tell more. */
+    boolean hasUnknownNames() {
+        return hasUnknownNames;
+    }
+
+    private boolean isTemporary(String table) {
+        WriteCatalog catalog = database.catalog;
+        return catalog != null
+                && catalog.relation("", table) == null
+                && (temporaryTables.contains(table) || database.isTemporary.test(table));
+    }
+
+    private void addUnknownName() {
+        isOpaque = true;
+        hasUnknownNames = true;
+    }
+
+    private void add(SqlSummary code, boolean isReported) {
+        isOpaque |= code.isOpaque();
+        temporaryTables.addAll(code.temporaryTables());
+        droppedTables.addAll(code.droppedTables());
+        if (code.traits().contains(SqlTrait.CHANGES_SCHEMA)) {
+            traits.add(SqlTrait.CHANGES_SCHEMA);
+        }
+        code.writes().forEach(write -> push(write, isReported));
+        WriteCatalog catalog = database.catalog;
+        for (String name : code.functions()) {
+            if (catalog != null) {
+                catalog.routines().getOrDefault(name, Set.of()).forEach(this::run);
+            } else if (!BuiltInNames.contains(name)) {
+                addUnknownName();
+            }
+        }
+        code.procedures()
+                .forEach(
+                        name -> call(catalog == null ? null : catalog.routines().get(name)));
+    }
+
+    /** Unlike a function or a trigger, a procedure can control the transaction. */
+    private void call(@Nullable Set<SqlSummary> procedure) {
+        if (procedure == null) {
+            addUnknownName();
+            traits.add(SqlTrait.MAY_COMMIT);
+            return;
+        }
+        for (SqlSummary body : procedure) {
+            traits.addAll(body.traits());
+            if (body.isOpaque()) {
+                traits.add(SqlTrait.MAY_COMMIT);
+            }
+            run(body);
+        }
+    }
+
+    private void run(SqlSummary body) {
+        if (seen.add(body)) {
+            bodies.add(body);
+        }
+    }
+
+    private void push(SqlWrite write, boolean isReported) {
+        Step step = new Step(write, isReported);
+        if (!BOOKKEEPING.matcher(write.table()).matches() && seen.add(step)) {
+            steps.add(step);
+        }
+    }
+
+    private void follow(Step step) {
+        SqlWrite write = step.write;
+        WriteCatalog catalog = database.catalog;
+        if (catalog == null) {
+            addUnknownName();
+            return;
+        }
+        if (!step.isReported && !catalog.isForeign(write.schema())) {
+            writes.add(write);
+        }
+        WriteCatalog.Relation relation = catalog.relation(write.schema(), write.table());
+        if (relation == null) {
+            if (!step.isReported) {
+                unknownTables.add(write.table());
+            }
+        } else {
+            followRelation(step, relation);
+        }
+        for (Cascade rule : database.cascades.from(write.table())) {
+            if (mayCause(write, rule)) {
+                push(effectOf(write, rule), step.isReported);
+            }
+        }
+    }
+
+    private void followRelation(Step step, WriteCatalog.Relation relation) {
+        SqlWrite write = step.write;
+        if (!step.isReported) {
+            isOpaque |= relation.traits().contains(WriteCatalog.Trait.INCOMPLETE);
+            if (relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE)) {
+                traits.add(SqlTrait.MAY_COMMIT);
+            }
+        }
+        relation.triggers().getOrDefault(write.type(), Set.of()).forEach(this::run);
+        relation.sources().forEach(table -> push(SqlWrite.ofAnyRows("", table, write.type()), step.isReported));
+        relation.relatives().forEach(table -> push(write.on(table), step.isReported));
+    }
+
+    /** A trigger may also change the columns that a foreign key refers to. */
+    private boolean mayCause(SqlWrite write, Cascade rule) {
+        WriteCatalog.Relation relation =
+                Objects.requireNonNull(database.catalog).relation(write.schema(), write.table());
+        boolean hasTriggers = relation != null && relation.triggers().containsKey(Type.UPDATE);
+        return rule.isCausedBy(new TableChange(write.table(), typeOf(write), hasTriggers ? null : write.columns()));
+    }
+
+    static MutationType typeOf(SqlWrite write) {
+        return switch (write.type()) {
+            case INSERT -> MutationType.INSERT;
+            case UPDATE -> MutationType.UPDATE;
+            case DELETE, TRUNCATE -> MutationType.DELETE;
+        };
+    }
+
+    private static SqlWrite effectOf(SqlWrite cause, Cascade rule) {
+        TableChange effect = rule.effect();
+        List<Rows> referrers = cause.before().stream()
+                .map(rows -> {
+                    Map<String, List<SqlValue>> values = new HashMap<>();
+                    rule.link().forEach((column, referenced) -> {
+                        List<SqlValue> known = rows.values().get(referenced);
+                        if (known != null) {
+                            values.put(column, known);
+                        }
+                    });
+                    return new Rows(values);
+                })
+                .toList();
+        return effect.type() == MutationType.DELETE
+                ? new SqlWrite("", effect.table(), Type.DELETE, null, referrers, List.of())
+                : new SqlWrite("", effect.table(), Type.UPDATE, effect.columns(), referrers, List.of(Rows.ANY));
+    }
+}
