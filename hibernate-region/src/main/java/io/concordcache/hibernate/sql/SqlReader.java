@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class SqlReader {
     /** Keeps the time linear, because each write is read to the end of its statement. */
-    private static final int MAX_WRITES_PER_STATEMENT = 200;
+    private static final int MAX_WRITES_PER_STATEMENT = 32;
 
     private static final int MAX_NESTED_BLOCKS = 4;
 

@@ -144,7 +144,7 @@ final class PlanBuilder {
     }
 
     WritePlan build(Set<SqlTrait> traits) {
-        
+
         Stream.of(inserted, marked, keyed.keySet()).forEach(roles -> roles.removeAll(whole));
         whole.stream().map(context::handleOf).forEach(role -> fixed.add(changes -> changes.addRole(role)));
         inserted.stream().map(context::handleOf).forEach(role -> fixed.add(changes -> changes.addInsert(role)));

@@ -118,9 +118,9 @@ public final class WriteTranslator {
     private WritePlan planOf(WriteEffects effects, Plans current) {
         PlanBuilder plan = new PlanBuilder(context, tables);
         if (effects.hasUnknownNames() && !current.isOutdated) {
- plan.lookForNewObjects();
- }
- if (effects.isOpaque()) {
+            plan.lookForNewObjects();
+        }
+        if (effects.isOpaque()) {
             plan.addAnything();
         } else {
             effects.writes().forEach(write -> plan.add(write, Objects.requireNonNull(current.schema)));

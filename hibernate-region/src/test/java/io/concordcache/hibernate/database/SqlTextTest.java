@@ -7,7 +7,6 @@ import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
-import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -99,9 +98,8 @@ class SqlTextTest {
         int count = 50_000;
         for (String text : List.of(part.repeat(count), (part + "(").repeat(count) + ")".repeat(count))) {
             String source = "execute x; delete from last; " + text;
-            assertThat(SqlReader.readBody(source, SqlSyntax.POSTGRESQL).writes())
-                    .map(SqlWrite::table)
-                    .contains("last");
+            assertThat(SqlReader.readBody(source, SqlSyntax.POSTGRESQL).isOpaque())
+                    .isTrue();
             assertThat(SqlSources.relations(
                             SqlText.of(source, SqlSyntax.H2).readings().get(0)))
                     .isNotEmpty();

@@ -4,7 +4,7 @@ import io.concordcache.hibernate.stress.Database;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
-class MySqlTriggerWarningTest extends MariaDbTriggerWarningTest {
+class MySqlTriggerTest extends MariaDbTriggerTest {
     @Override
     Database database() {
         return Database.MYSQL;

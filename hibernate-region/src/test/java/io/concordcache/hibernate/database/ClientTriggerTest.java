@@ -3,7 +3,7 @@ package io.concordcache.hibernate.database;
 import org.junit.jupiter.api.Tag;
 
 @Tag("system")
-class ClientTriggerWarningTest extends PostgresqlTriggerWarningTest {
+class ClientTriggerTest extends PostgresqlTriggerTest {
     @Override
     boolean isClient() {
         return true;
