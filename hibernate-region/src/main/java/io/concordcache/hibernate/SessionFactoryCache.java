@@ -91,6 +91,7 @@ final class SessionFactoryCache implements RegionContext {
     private final FreshnessGate freshness;
     private final UncommittedChanges uncommitted = new UncommittedChanges();
     private final List<JdbcObserver> observers;
+    private volatile @Nullable WriteTranslator translator;
     private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
     private final DatabaseTraits traits;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
@@ -143,7 +144,7 @@ final class SessionFactoryCache implements RegionContext {
                         settings.verify(),
                         () -> ThreadLocalRandom.current().nextDouble())
                 : null;
-        StatementListener locking = new StatementInvalidator(this);
+        StatementListener locking = new StatementInvalidator(this, () -> translator);
         invalidator = verifier == null ? locking : new StatementTracker(locking, verifier);
     }
 
@@ -260,8 +261,10 @@ final class SessionFactoryCache implements RegionContext {
 
     private void subscribe() {
         if (subscriptions.isEmpty()) {
-            Subscriber subscriber = new FactorySubscriber(
-                    this, new WriteTranslator(this, requireIntegration().get().mappedTables()));
+            WriteTranslator created =
+                    new WriteTranslator(this, requireIntegration().get().mappedTables());
+            translator = created;
+            Subscriber subscriber = new FactorySubscriber(this, created);
             observers.forEach(observer -> subscriptions.add(observer.subscribe(subscriber)));
             if (NodeRegistry.isConfinedToJvm(store().store())) {
                 subscriptions.add(JdbcObserver.subscribeToAll(subscriber));

@@ -149,7 +149,8 @@ class ArchitectureTest {
                     "store",
                     "transaction",
                     "region",
-                    "access")
+                    "access",
+                    "write")
             .whereLayer("event")
             .mayOnlyAccessLayers("compat", "mapping", "transaction", "access");
 

@@ -488,18 +488,36 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         }
     }
 
-    /** Hibernate also names roles that do not read what an HQL update changes. A native statement may change more than it declares. */
+    /**
+     * Precedes a bulk statement, whose SQL decides which locks it needs. Hibernate also names roles that do not read what an HQL update changes. A native
+     * statement may change more than it declares.
+     */
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
-        TransactionSync.of(session).locks().recordWrite();
-        if (!Callers.isHqlStatement()) {
-            lockAll(session);
-            lockOwned(session, role.name());
-        } else if (role.kind() == Role.Kind.ENTITY) {
-            lockAll(session);
-        } else {
-            TransactionSync.of(session).locks().rows().announce(handle());
+        SessionLocks locks = TransactionSync.of(session).locks();
+        locks.recordWrite();
+        boolean isHql = Callers.isHqlStatement();
+        boolean onlyLinks = isHql && role.kind() != Role.Kind.ENTITY;
+        if (onlyLinks) {
+            locks.cleanup().addLinks(() -> lockAll(session));
         }
+        Runnable locking = () -> {
+            if (!onlyLinks) {
+                lockAll(session);
+            }
+            if (!isHql) {
+                lockOwned(session, role.name());
+            }
+            lockSpacesIfStateless(session);
+        };
+        if (session.isTransactionInProgress() && (isHql || Callers.isNativeStatement())) {
+            locks.cleanup().add(locking);
+        } else {
+            locking.run();
+        }
+    }
+
+    private void lockSpacesIfStateless(SharedSessionContractImplementor session) {
         if (!session.isEventSource()) {
             // A stateless session does not report the tables that a bulk statement changes.
             String[] tables = Arrays.stream(querySpaces(session.getFactory().getMappingMetamodel(), role.name()))

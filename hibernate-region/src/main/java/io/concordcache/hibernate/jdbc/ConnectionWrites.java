@@ -3,6 +3,7 @@ package io.concordcache.hibernate.jdbc;
 import io.concordcache.hibernate.compat.connection.StatementAuthor;
 import io.concordcache.hibernate.compat.jdbc.ConnectionAdvice;
 import io.concordcache.hibernate.compat.jdbc.DriverCall;
+import io.concordcache.hibernate.compat.jdbc.ExecutionListener;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
 import io.concordcache.hibernate.database.DatabaseName;
@@ -168,6 +169,9 @@ final class ConnectionWrites implements ConnectionAdvice {
         @Override
         public @Nullable Object execute(@Nullable String sql, Parameters parameters, DriverCall call)
                 throws SQLException {
+            if (sql == null && prepared != null) {
+                ExecutionListener.beforeExecution(prepared, parameters);
+            }
             return run(add(null, sql, parameters), call);
         }
 

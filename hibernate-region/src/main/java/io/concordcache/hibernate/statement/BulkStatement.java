@@ -12,11 +12,13 @@ import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import io.concordcache.hibernate.sql.WriteSyntax;
+import io.concordcache.hibernate.write.WritePlan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
@@ -100,6 +102,27 @@ final class BulkStatement {
         return targets.isEmpty()
                 || mayHaveMore
                 || targets.stream().map(SqlNames::normalize).anyMatch(table::equals);
+    }
+
+    /**
+     * Returns whether a complete plan covers all that Hibernate reports. A native statement may declare more than it writes, and an HQL statement may begin
+     * with a write of a temporary table.
+     */
+    boolean needsOnlyPlan(WritePlan plan) {
+        if (!QueryInternals.isNativeMutation(statement)) {
+            return statement instanceof JdbcOperationQueryMutation && plan.writes();
+        }
+        Set<String> targets = targets();
+        return writtenSpaces().stream().map(SqlNames::normalize).allMatch(targets::contains);
+    }
+
+    /** Returns the normalized names of the tables that the text writes. */
+    Set<String> targets() {
+        return text.isReadable()
+                ? text.union(BulkStatement::targetsOf).stream()
+                        .map(SqlNames::normalize)
+                        .collect(Collectors.toSet())
+                : Set.of();
     }
 
     boolean isPlainUpdate() {

@@ -109,8 +109,8 @@ final class OwnEntryLocker {
         }
         Object[] loaded = entry.getLoadedState();
         int[] dirty = loaded == null ? null : entity.findDirty(entity.getValues(instance), loaded, instance, session);
-        int version = entity.getVersionMapping().getVersionAttribute().getStateArrayPosition();
-        return dirty == null || IntStream.of(dirty).allMatch(each -> each == version);
+        String version = entity.getVersionMapping().getPartName();
+        return dirty == null || IntStream.of(dirty).allMatch(each -> entity.getPropertyNames()[each].equals(version));
     }
 
     /** The update also succeeds if another transaction has soft-deleted the row, or has changed a column that it skips. */

@@ -1,7 +1,11 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.connection.DeclaredCall;
+import io.concordcache.hibernate.compat.jdbc.ExecutionListener;
+import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
+import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.MutationType;
@@ -26,15 +30,19 @@ import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.BulkCleanup;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.write.WritePlan;
+import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -49,6 +57,7 @@ import org.jspecify.annotations.Nullable;
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
 public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
+    private final Supplier<@Nullable WriteTranslator> translator;
     private final OwnEntryLocker ownEntries;
     private final RowSelector selector;
     private final StatementUnlockWaits unlockWaits;
@@ -57,8 +66,10 @@ public final class StatementInvalidator implements StatementListener {
 
     private record KnownCascades(DatabaseSchema schema, CascadeGraph graph) {}
 
-    public StatementInvalidator(RegionContext context) {
+    /** @param translator returns null until the session factory has started */
+    public StatementInvalidator(RegionContext context, Supplier<@Nullable WriteTranslator> translator) {
         this.context = context;
+        this.translator = translator;
         ownEntries = new OwnEntryLocker(context);
         selector = new RowSelector(context::database);
         unlockWaits = new StatementUnlockWaits(context);
@@ -86,66 +97,139 @@ public final class StatementInvalidator implements StatementListener {
     public Runnable beforeStatement(
             ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters) {
         return BulkStatement.isWrite(statement, execution.getSession())
-                ? beforeBulkStatement(execution.getSession(), statement, () -> {})
+                ? beforeBulkStatement(execution.getSession(), statement)
                 : beforeQuery(execution, statement, parameters);
     }
 
     @Override
     public Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call) {
-        Runnable release =
-                beforeBulkStatement(session, call, () -> lockSpaces(session, DeclaredCall.clearRoles(session, call)));
+        announce(session, call);
+        Runnable release = lock(session, call, () -> {
+            lockSpaces(session, DeclaredCall.clearRoles(session, call));
+            lockTables(session, call);
+        });
         TransactionSync.of(session).connection().afterLocksOfCall(call.getSqlString());
         return release;
     }
 
-    /** @param cleanup does what Hibernate has not done for the statement */
-    private Runnable beforeBulkStatement(
-            SharedSessionContractImplementor session, JdbcOperationQuery statement, Runnable cleanup) {
+    private static void announce(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         TransactionSync.of(session).reads().forgetLastQuery();
         TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
-        Runnable release = TransactionSync.of(session).locks().lockForStatement(() -> {
-            cleanup.run();
-            BulkStatement bulk = new BulkStatement(statement, session);
-            Set<String> spaces = bulk.writtenSpaces();
-            SessionLocks locks = TransactionSync.of(session).locks();
-            List<RoleHandle> announced = locks.rows().takeAnnounced();
-            if (!bulk.isPlainUpdate()) {
-                announced.forEach(role -> locks.lockAll(
-                        role, ClearCause.BULK_STATEMENT)); // links without a foreign key may lose or find their targets
+    }
+
+    /** The statement's plan replaces the tables that Hibernate names, if it is complete and the observer will show the final SQL. */
+    private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+        announce(session, statement);
+        WritePlan plan = planOf(statement.getSqlString());
+        if (plan != null
+                && plan.traits().isEmpty()
+                && new BulkStatement(statement, session).needsOnlyPlan(plan)
+                && ObservedConnections.isObserved(ConnectionObserver.connectionOf(session))) {
+            return lockAtExecution(session, statement, plan.writes());
+        }
+        return lock(session, statement, () -> {
+            if (plan != null) { // it may write more than it declares
+                new PlanLocker(context, TransactionSync.of(session).locks()).lock(plan, new Parameters());
             }
-            if (spaces.isEmpty() || bulk.hidesTarget()) {
-                clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
-            }
-            for (String space : spaces) {
-                MappedTable table = context.mapping().table(SqlNames.normalize(space));
-                KnownCascades known = cascadesFor(table.name(), session, statement);
-                if (known == null) {
-                    clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
-                } else {
-                    clearAsPrecaution(
-                            session,
-                            context.database().possibleViews().readersOfMissing(table.name()),
-                            ClearCause.BULK_STATEMENT);
-                    ViewGraph views = context.database().views();
-                    boolean writesView = !views.tablesBehind(space).isEmpty() && bulk.mayTarget(table);
-                    for (TableChange change : bulk.changesOf(table, known.schema)) {
-                        clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT);
-                        if (writesView) {
-                            clear(
-                                    session,
-                                    views.readersBehind(space, change.type(), known.graph),
-                                    ClearCause.BULK_STATEMENT);
-                        }
-                    }
-                }
-            }
-            lockSpaces(session, spaces);
+            lockTables(session, statement);
         });
+    }
+
+    /** Returns null if the statement is not understood. */
+    private @Nullable WritePlan planOf(String sql) {
+        WriteTranslator known = translator.get();
+        WritePlan plan = known == null ? null : known.planOf(sql, false);
+        return plan == null || plan.isOpaque() ? null : plan;
+    }
+
+    /** A wrapper of the connection may run further statements, or none that the observer sees. */
+    private Runnable lockAtExecution(
+            SharedSessionContractImplementor session, JdbcOperationQuery statement, boolean writes) {
+        List<Runnable> releases = new ArrayList<>();
+        Runnable stopListening = ExecutionListener.listen((sql, parameters) -> {
+            WritePlan plan = planOf(sql);
+            if (plan == null || !plan.isEmpty() || !writes) {
+                releases.add(lock(session, statement, () -> lockPlan(session, statement, plan, parameters)));
+            }
+        });
+        return () -> {
+            stopListening.run();
+            if (releases.isEmpty()) {
+                releases.add(lock(session, statement, () -> lockTables(session, statement)));
+            }
+            releases.forEach(Runnable::run);
+        };
+    }
+
+    private void lockPlan(
+            SharedSessionContractImplementor session,
+            JdbcOperationQuery statement,
+            @Nullable WritePlan plan,
+            Parameters parameters) {
+        if (plan == null) {
+            lockTables(session, statement);
+            return;
+        }
+        SessionLocks locks = TransactionSync.of(session).locks();
+        locks.cleanup().discard();
+        context.database().lateTables().setLateViewListener(lateViews);
+        PlanLocker locker = new PlanLocker(context, locks);
+        locker.lock(plan, parameters);
+        BulkStatement bulk = new BulkStatement(statement, session);
+        Set<String> targets = bulk.targets();
+        targets.forEach(locks.rows()::recordUpdate);
+        if (!bulk.isPlainUpdate()) {
+            locker.lockLinksTo(targets);
+        }
+    }
+
+    /** Returns what to run after the statement. */
+    private static Runnable lock(
+            SharedSessionContractImplementor session, JdbcOperationQuery statement, Runnable locking) {
+        Runnable release = TransactionSync.of(session).locks().lockForStatement(locking);
         Runnable releaseCommitted = TransactionSync.of(session).lockIfCommitting(statement.getSqlString());
         return () -> {
             releaseCommitted.run();
             release.run();
         };
+    }
+
+    /** Locks all readers of the tables that the statement names or declares. */
+    private void lockTables(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+        BulkStatement bulk = new BulkStatement(statement, session);
+        Set<String> spaces = bulk.writtenSpaces();
+        BulkCleanup cleanup = TransactionSync.of(session).locks().cleanup();
+        if (bulk.isPlainUpdate()) {
+            cleanup.discardLinks();
+        }
+        cleanup.run();
+        if (spaces.isEmpty() || bulk.hidesTarget()) {
+            clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
+        }
+        for (String space : spaces) {
+            MappedTable table = context.mapping().table(SqlNames.normalize(space));
+            KnownCascades known = cascadesFor(table.name(), session, statement);
+            if (known == null) {
+                clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
+            } else {
+                clearAsPrecaution(
+                        session,
+                        context.database().possibleViews().readersOfMissing(table.name()),
+                        ClearCause.BULK_STATEMENT);
+                ViewGraph views = context.database().views();
+                boolean writesView = !views.tablesBehind(space).isEmpty() && bulk.mayTarget(table);
+                for (TableChange change : bulk.changesOf(table, known.schema)) {
+                    clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT);
+                    if (writesView) {
+                        clear(
+                                session,
+                                views.readersBehind(space, change.type(), known.graph),
+                                ClearCause.BULK_STATEMENT);
+                    }
+                }
+            }
+        }
+        lockSpaces(session, spaces);
     }
 
     private Runnable beforeQuery(

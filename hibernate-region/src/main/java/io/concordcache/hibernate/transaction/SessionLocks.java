@@ -107,6 +107,7 @@ public final class SessionLocks {
     private final ConditionalLocks conditional = new ConditionalLocks();
     private final Precautions precautions = new Precautions();
     private final SessionRows rows;
+    private final BulkCleanup cleanup = new BulkCleanup();
 
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
     /** The spaces for which Hibernate has made the first of its two calls. */
@@ -151,6 +152,10 @@ public final class SessionLocks {
         return rows;
     }
 
+    public BulkCleanup cleanup() {
+        return cleanup;
+    }
+
     FlushPlan plan() {
         return lock.plan();
     }
@@ -171,6 +176,7 @@ public final class SessionLocks {
 
     void beforeCompletion() {
         if (timing == LockTiming.DEFERRED) {
+            cleanup.run(); // of a statement that has failed early
             rows.settle();
             timing = LockTiming.COMMITTING;
             discardFillsIfAborted();
@@ -456,12 +462,17 @@ public final class SessionLocks {
      */
     public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
         LockTarget target = LockTarget.ofSpace(timestamps, space);
+        if (timing == LockTiming.DEFERRED && cleanup.isPending() && session.isTransactionInProgress()) {
+            cleanup.add(() -> markSpaceChanged(timestamps, space));
+            return;
+        }
         if (reportedSpaces.contains(target)) {
             finishChange(target);
             return;
         }
         if (timing == LockTiming.COMMITTING && !session.isTransactionInProgress()) {
-            return; // the second call for a child session's change, which that session has locked
+            return; // the second call for a child session's change, which that session has locked, or for a discarded
+                    // cleanup
         }
         lockSpace(timestamps, space);
         reportedSpaces.add(target);
@@ -665,6 +676,7 @@ public final class SessionLocks {
         precautions.clear();
 
         rows.afterCompletion();
+        cleanup.discard();
         spaces.clear();
         reportedSpaces.clear();
         purpose = Purpose.READ;

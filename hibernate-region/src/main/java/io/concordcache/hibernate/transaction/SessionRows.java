@@ -19,7 +19,7 @@ public final class SessionRows {
 
     private final Map<RoleHandle, Integer> selects = new HashMap<>();
     private final Set<RoleHandle> inserted = new HashSet<>();
-    private final Set<RoleHandle> announced = new HashSet<>();
+
     private final Set<String> updatedTables = new HashSet<>();
     private final Set<List<Object>> newRows = new HashSet<>();
 
@@ -115,17 +115,6 @@ public final class SessionRows {
             postponed.clear();
             balances.clear();
         }
-    }
-
-    /** Notes a role that Hibernate would clear for the next bulk statement. */
-    public void announce(RoleHandle role) {
-        announced.add(role);
-    }
-
-    public List<RoleHandle> takeAnnounced() {
-        List<RoleHandle> roles = List.copyOf(announced);
-        announced.clear();
-        return roles;
     }
 
     void recordRollback(long transactionStart) {

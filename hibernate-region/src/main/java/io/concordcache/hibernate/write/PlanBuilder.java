@@ -42,6 +42,7 @@ final class PlanBuilder {
     private final Set<Role> marked = new LinkedHashSet<>();
     private final Set<String> spaces = new LinkedHashSet<>();
     private final Map<Role, List<WritePlan.KeyStep>> keyed = new LinkedHashMap<>();
+    private boolean isOpaque;
 
     /** @param tables all mapped ones, by name */
     PlanBuilder(RegionContext context, Map<String, List<WatchedTable>> tables) {
@@ -57,6 +58,7 @@ final class PlanBuilder {
     }
 
     void addAnything() {
+        isOpaque = true;
         whole.addAll(context.mapping().cachedRoles());
         graph.tables().forEach(table -> spaces.addAll(graph.querySpacesOf(table)));
     }
@@ -163,6 +165,7 @@ final class PlanBuilder {
                 : new WritePlan(
                         List.copyOf(fixed),
                         keyed.values().stream().flatMap(List::stream).toList(),
-                        Set.copyOf(traits));
+                        Set.copyOf(traits),
+                        isOpaque);
     }
 }

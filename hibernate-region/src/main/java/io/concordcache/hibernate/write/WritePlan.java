@@ -11,9 +11,10 @@ import java.util.function.Consumer;
  * What each execution of one SQL text changes in the cache of one session factory.
  *
  * @param fixed the changes that do not depend on the parameters
+ * @param isOpaque whether it changes everything, because the statement is not understood
  */
-public record WritePlan(List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits) {
-    public static final WritePlan NOTHING = new WritePlan(List.of(), List.of(), Set.of());
+public record WritePlan(List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits, boolean isOpaque) {
+    public static final WritePlan NOTHING = new WritePlan(List.of(), List.of(), Set.of(), false);
 
     /** Adds the changes that depend on the parameters of one execution. */
     public interface KeyStep {

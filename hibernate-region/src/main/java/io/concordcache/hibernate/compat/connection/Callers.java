@@ -50,6 +50,11 @@ public final class Callers {
                 && frame.getClassName().endsWith("QueryPlan"));
     }
 
+    /** Returns whether Hibernate announces a native statement, which it will pass to its executor. */
+    public static boolean isNativeStatement() {
+        return isInCall(frame -> frame.getClassName().endsWith(".NativeNonSelectQueryPlanImpl"));
+    }
+
     /** Returns whether an update comes from an upsert, and so may insert its row. */
     public static boolean isUpsert() {
         return isInCall(frame -> frame.getMethodName().startsWith("upsert"));
