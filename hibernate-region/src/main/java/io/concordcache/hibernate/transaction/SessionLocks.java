@@ -472,7 +472,7 @@ public final class SessionLocks {
         }
         if (timing == LockTiming.COMMITTING && !session.isTransactionInProgress()) {
             return; // the second call for a child session's change, which that session has locked, or for a discarded
-                    // cleanup
+            // cleanup
         }
         lockSpace(timestamps, space);
         reportedSpaces.add(target);

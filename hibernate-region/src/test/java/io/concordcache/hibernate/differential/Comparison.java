@@ -4,6 +4,7 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,6 +24,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +47,13 @@ final class Comparison implements AutoCloseable {
 
     /** Null unless the nodes watch changes by plain SQL. */
     private final SessionFactory outside;
+
+    private final List<JdbcObserver> observers = List.of(new JdbcObserver(), new JdbcObserver());
+
+    /** Both are null without {@link #withJdbc}. */
+    private JdbcRunner referenceJdbc;
+
+    private JdbcRunner cachedJdbc;
 
     private boolean shrinks = true;
     private long transactions;
@@ -70,6 +79,8 @@ final class Comparison implements AutoCloseable {
                         Map.of(
                                 "hibernate.cache.concord.store",
                                 stores.get(node),
+                                JdbcObserver.PROPERTY,
+                                observers.get(node),
                                 "hibernate.cache.region_prefix",
                                 prefix)))
                 .toList();
@@ -87,6 +98,17 @@ final class Comparison implements AutoCloseable {
         settings.putAll(database);
         settings.put("hibernate.hbm2ddl.auto", schemaAction);
         return new Databases().open(settings, model.entities().toArray(Class<?>[]::new));
+    }
+
+    /** Prepares both databases for {@link JdbcWrites}. */
+    Comparison withJdbc() throws SQLException {
+        referenceJdbc = new JdbcRunner(referenceUrl, List.of());
+        cachedJdbc = new JdbcRunner(cachedUrl, List.of(observers.get(0)::observe, observers.get(1)::observe));
+        return this;
+    }
+
+    JdbcRunner jdbc() {
+        return cachedJdbc;
     }
 
     List<SessionFactory> nodes() {
@@ -160,11 +182,25 @@ final class Comparison implements AutoCloseable {
     }
 
     private List<String> run(SessionFactory factory, Script script) {
+        if (script.jdbc() != null) {
+            return runJdbc(factory, script);
+        }
         if (script.sql() == null) {
             return ScriptRunner.run(factory, script);
         }
         try (Connection connection = DriverManager.getConnection(factory == reference ? referenceUrl : cachedUrl)) {
             return script.sql().run(connection);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private List<String> runJdbc(SessionFactory factory, Script script) {
+        try {
+            return factory == reference
+                    ? referenceJdbc.run(script, reference, UnaryOperator.identity(), reference)
+                    : cachedJdbc.run(
+                            script, factory, observers.get(script.node())::observe, nodes.get(1 - script.node()));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
@@ -249,6 +285,10 @@ final class Comparison implements AutoCloseable {
         reference.close();
         if (outside != null) {
             outside.close();
+        }
+        if (cachedJdbc != null) {
+            referenceJdbc.close();
+            cachedJdbc.close();
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param node which of the two caching session factories runs it, or {@link #OUTSIDE}
  * @param filterBound the argument of the model's filters; 0 leaves them disabled
  * @param sql runs in place of the steps, or null
+ * @param jdbc runs together with the steps, or null
  */
 record Script(
         int node,
@@ -19,7 +20,19 @@ record Script(
         boolean isStateless,
         boolean commits,
         List<Step> steps,
-        PlainSql sql) {
+        PlainSql sql,
+        JdbcWrites jdbc) {
+    Script(
+            int node,
+            String tenant,
+            int filterBound,
+            boolean isStateless,
+            boolean commits,
+            List<Step> steps,
+            PlainSql sql) {
+        this(node, tenant, filterBound, isStateless, commits, steps, sql, null);
+    }
+
     /** Another application on the same database, without a cache. */
     static final int OUTSIDE = 2;
 
@@ -43,7 +56,7 @@ record Script(
     }
 
     Script on(int otherNode) {
-        return new Script(otherNode, tenant, filterBound, isStateless, commits, steps, sql);
+        return new Script(otherNode, tenant, filterBound, isStateless, commits, steps, sql, jdbc);
     }
 
     boolean writes() {
@@ -62,7 +75,7 @@ record Script(
     Script withoutStep(int index) {
         List<Step> rest = new ArrayList<>(steps);
         rest.remove(index);
-        return new Script(node, tenant, filterBound, isStateless, commits, rest, sql);
+        return new Script(node, tenant, filterBound, isStateless, commits, rest, sql, jdbc);
     }
 
     @Override
@@ -72,6 +85,6 @@ record Script(
         }
         return "node " + node + (tenant == null ? "" : " tenant " + tenant)
                 + (filterBound == 0 ? "" : " filter " + filterBound) + (isStateless ? " stateless " : " ") + steps
-                + (commits ? "" : " rollback");
+                + (commits ? "" : " rollback") + (jdbc == null ? "" : " " + jdbc);
     }
 }

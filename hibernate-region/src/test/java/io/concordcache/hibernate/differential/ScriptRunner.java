@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
@@ -44,6 +45,11 @@ final class ScriptRunner {
     }
 
     static List<String> run(SessionFactory factory, Script script) {
+        return run(factory, script, _ -> List.of());
+    }
+
+    /** @param work follows the first step, and returns its own results */
+    static List<String> run(SessionFactory factory, Script script, Function<SharedSessionContract, List<String>> work) {
         if (script.writes() && factory.getProperties().containsKey(History.SETTING)) {
             History.of(factory).beginChangeset();
         }
@@ -64,6 +70,9 @@ final class ScriptRunner {
                     if (session instanceof Session stateful) {
                         stateful.flush();
                         stateful.clear(); // or the persistence context would answer instead of the cache
+                    }
+                    if (results.size() == 1) {
+                        results.addAll(work.apply(session));
                     }
                 }
                 if (script.commits()) {
