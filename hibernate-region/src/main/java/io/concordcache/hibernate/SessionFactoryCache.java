@@ -5,6 +5,7 @@ import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
+import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
@@ -104,6 +105,7 @@ final class SessionFactoryCache implements RegionContext {
     private volatile @Nullable ConnectionObserver connections;
     private volatile @Nullable ChangePoller changePoller;
     private volatile @Nullable LeaseService lease;
+    private volatile @Nullable DatabaseCheck check;
     private volatile Set<String> neverAskedRoles = Set.of();
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
@@ -264,11 +266,24 @@ final class SessionFactoryCache implements RegionContext {
             WriteTranslator created =
                     new WriteTranslator(this, requireIntegration().get().mappedTables());
             translator = created;
-            Subscriber subscriber = new FactorySubscriber(this, created);
+            DatabaseCheck checking = new DatabaseCheck(
+                    this,
+                    new FactoryCheck(this, created, this::regions, this::createQuerySpaces),
+                    !store().isPrivate());
+            check = checking;
+            freshness.requireCheck(checking::allowsHits);
+            Subscriber subscriber = new FactorySubscriber(this, created, checking);
             observers.forEach(observer -> subscriptions.add(observer.subscribe(subscriber)));
             if (NodeRegistry.isConfinedToJvm(store().store())) {
                 subscriptions.add(JdbcObserver.subscribeToAll(subscriber));
             }
+            checking.start();
+        }
+    }
+
+    private List<BaseRegion> regions() {
+        synchronized (regions) {
+            return List.copyOf(regions);
         }
     }
 
@@ -302,6 +317,10 @@ final class SessionFactoryCache implements RegionContext {
         ChangePoller poller = changePoller;
         if (poller != null) {
             poller.install();
+        }
+        DatabaseCheck running = check;
+        if (running != null) {
+            running.awaitResult();
         }
     }
 
@@ -471,6 +490,10 @@ final class SessionFactoryCache implements RegionContext {
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
         subscriptions.forEach(Runnable::run);
+        DatabaseCheck running = check;
+        if (running != null) {
+            running.close();
+        }
         logTrial();
         LeaseService service = lease;
         if (service != null) {

@@ -102,9 +102,22 @@ class ArchitectureTest {
             .definedBy(ROOT + ".write")
             .layer("jdbc")
             .definedBy(ROOT + ".jdbc")
+            .layer("check")
+            .definedBy(ROOT + ".check")
+            .whereLayer("check")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "store", "transaction", "region")
             .whereLayer("jdbc")
             .mayOnlyAccessLayers(
-                    "compat", "sql", "mapping", "database", "config", "store", "transaction", "region", "write")
+                    "check",
+                    "compat",
+                    "sql",
+                    "mapping",
+                    "database",
+                    "config",
+                    "store",
+                    "transaction",
+                    "region",
+                    "write")
             .whereLayer("write")
             .mayOnlyAccessLayers(
                     "compat", "sql", "mapping", "database", "config", "codec", "store", "transaction", "region")

@@ -69,6 +69,11 @@ public final class Deployment implements AutoCloseable {
         await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == FeatureLevel.LATEST));
     }
 
+    /** Returns the store of a node, which may have any number. */
+    public CacheStore store(int node) {
+        return stores.get(node % stores.size());
+    }
+
     /** Sets {@code await-unlock=true} on node 0. */
     public Deployment withAwaitedUnlocks() {
         awaitsUnlocks = true;

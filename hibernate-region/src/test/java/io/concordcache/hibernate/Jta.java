@@ -21,7 +21,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.h2.jdbcx.JdbcDataSource;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
 
@@ -92,7 +92,7 @@ public final class Jta {
         }
     }
 
-    public static final class Connections extends NonWrappingService implements ConnectionProvider {
+    public static final class Connections extends ListedProvider {
         private static final long serialVersionUID = 1;
 
         private final transient XADataSource source;
@@ -120,7 +120,7 @@ public final class Jta {
         }
 
         @Override
-        public Connection getConnection() throws SQLException {
+        protected Connection connect() throws SQLException {
             try {
                 Transaction transaction = manager.getTransaction();
                 if (transaction == null) {

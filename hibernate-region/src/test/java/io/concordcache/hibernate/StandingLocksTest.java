@@ -51,8 +51,8 @@ import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.fixture.ListedProvider;
 import org.hibernate.query.NativeQuery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -105,9 +105,9 @@ class StandingLocksTest {
     }
 
     @SuppressWarnings("serial") // never serialized
-    private final class Connections extends NonWrappingService implements ConnectionProvider {
+    private final class Connections extends ListedProvider {
         @Override
-        public Connection getConnection() throws SQLException {
+        protected Connection connect() throws SQLException {
             Connection real = DriverManager.getConnection(database.url());
             return proxy(Connection.class, (self, method, arguments) -> {
                 Commit commit = method.getName().equals("commit") && testThread.equals(Thread.currentThread())

@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.jdbc.DriverConnections;
 import io.concordcache.raft.local.LocalStore;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -194,8 +195,8 @@ class TenantsTest {
         write(
                 a,
                 "y",
-                session -> session.doWork(
-                        connection -> connection.createStatement().execute("update Item set name = 'new'")));
+                session -> session.doWork(connection ->
+                        DriverConnections.of(connection).createStatement().execute("update Item set name = 'new'")));
         assertThat(name(b, "y")).isEqualTo("old");
 
         a.getCache().evict(Item.class, 1L);

@@ -19,6 +19,7 @@ final class Instance implements AutoCloseable {
         this.afterCommit = afterCommit;
         Configuration configuration = new Configuration()
                 .setProperty("hibernate.hbm2ddl.auto", "create-only")
+                .setProperty("hibernate.cache.concord.database", "shop") // the statement log is no listed data source
                 .setProperty("hibernate.cache.use_query_cache", "true");
         configuration.getProperties().put("jakarta.persistence.nonJtaDataSource", database.dataSource());
         configuration.getProperties().putAll(cacheSettings);

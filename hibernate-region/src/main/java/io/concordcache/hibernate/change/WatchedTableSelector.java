@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.compat.connection.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.ConnectionSources;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -67,7 +67,8 @@ public final class WatchedTableSelector {
         }
         if (factory.getSessionFactoryOptions().isMultiTenancyEnabled()
                 || factory.getProperties().get("hibernate.multi_tenant.schema_mapper") != null
-                || (settings.database().isEmpty() && RoutingDataSources.isUsedBy(factory))) {
+                || (settings.database().isEmpty()
+                        && ConnectionSources.of(factory).isRouter())) {
             throw new CacheException(
                     SETTING
                             + " needs a single database and schema, but each tenant or route has its own; remove the setting, or use @TenantId");

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.connection.StatementAuthor;
+import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -58,6 +59,34 @@ public final class Connections {
                     handler.accept(rows);
                 }
             }
+        }
+    }
+
+    /** Returns whether two borrowers in a row get the same object, which no pool does. Sends nothing. */
+    @SuppressWarnings("ReferenceEquality") // one handle
+    public static boolean areOne(SessionFactoryImplementor factory) throws SQLException {
+        JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
+        Connection first = borrowHandle(access);
+        return first == borrowHandle(access);
+    }
+
+    private static Connection borrowHandle(JdbcConnectionAccess access) throws SQLException {
+        Connection connection = access.obtainConnection();
+        access.releaseConnection(connection);
+        return connection instanceof DriverConnections.Observed proxy ? proxy.observedConnection() : connection;
+    }
+
+    /** Runs selects on the connection that all callers share, and leaves its transaction open. */
+    public static <T> T runInOpenTransaction(SessionFactoryImplementor factory, Work<T> work) throws SQLException {
+        JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
+        Connection connection = access.obtainConnection();
+        Object author = StatementAuthor.get();
+        StatementAuthor.set(StatementAuthor.CONCORD);
+        try {
+            return work.execute(connection);
+        } finally {
+            StatementAuthor.set(author);
+            access.releaseConnection(connection);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.connection.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.ConnectionSources;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -8,12 +8,13 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -30,14 +31,12 @@ public final class DatabaseProbe {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long START_MILLIS = 10_000;
 
-    /** The classes of SQL states for lost connections, conflicts, lack of resources, timeouts and concurrent DDL. */
-    private static final Pattern TRANSIENT = Pattern.compile("08|40|5[3578]|70|XX000");
-
     private static final String SETTING = RegionSettings.PREFIX + "database";
 
     private final SessionFactoryImplementor factory;
     private final ReplicaDetector replicas;
     private final DatabaseSettings.Handling hiddenTriggers;
+    private final ConnectionSources sources;
     private final boolean isAmbiguous;
     private final SnapshotIsolationCheck snapshotIsolation;
     private final RowVisibility visibility;
@@ -49,6 +48,7 @@ public final class DatabaseProbe {
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
     private volatile @Nullable String identity;
+    private volatile @Nullable Baseline baseline;
     private volatile @Nullable DatabaseName name;
     private volatile @Nullable Integer isolation;
     private volatile @Nullable MvccDatabase mvcc;
@@ -67,9 +67,8 @@ public final class DatabaseProbe {
         snapshotIsolation = new SnapshotIsolationCheck(factory, settings.visibility());
         this.factory = factory;
         identity = settings.database().isEmpty() ? null : settings.database();
-        isAmbiguous = identity == null
-                && factory.getCurrentTenantIdentifierResolver() == null
-                && RoutingDataSources.isUsedBy(factory);
+        sources = ConnectionSources.of(factory);
+        isAmbiguous = identity == null && factory.getCurrentTenantIdentifierResolver() == null && sources.mayChoose();
         visibility = new RowVisibility(
                 mapping,
                 settings.visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
@@ -82,7 +81,13 @@ public final class DatabaseProbe {
 
     /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
     public void start() {
-        if (isAmbiguous) {
+        if (isAmbiguous && !sources.isRouter()) {
+            LOG.warn(
+                    "The second-level cache serves no reads, because {} may choose a database or schema for each connection."
+                            + " If all its connections show the same rows, add the setting {}=main. If it selects tenants, add a CurrentTenantIdentifierResolver",
+                    sources.unlisted(),
+                    SETTING);
+        } else if (isAmbiguous) {
             LOG.warn(
                     "The second-level cache serves no reads, because the data source routes to several databases and the cache cannot tell which one a session uses."
                             + " If they are a primary and its read replicas, set {} to any name: loads from a replica are then cached with regard to replica-lag."
@@ -133,6 +138,15 @@ public final class DatabaseProbe {
     /** Returns null while it is unknown, and if the sessions may use several databases. */
     public @Nullable DatabaseName name() {
         return name;
+    }
+
+    public ConnectionSources sources() {
+        return sources;
+    }
+
+    /** Returns null until the schema is known. Does not start a probe. */
+    public @Nullable Baseline baseline() {
+        return known.schema() == null ? null : baseline;
     }
 
     /** Returns the schema, or null while it is unknown. Does not block. */
@@ -224,7 +238,7 @@ public final class DatabaseProbe {
                 return known.readAll(connection, each -> new MysqlCatalog(each, hiddenTriggers));
             }
         } catch (SQLException e) {
-            if (TRANSIENT.matcher(String.valueOf(e.getSQLState())).lookingAt()) {
+            if (FingerprintReader.isTransient(e)) {
                 throw e;
             }
             LOG.warn(
@@ -256,16 +270,24 @@ public final class DatabaseProbe {
         try {
             DatabaseSchema found = Connections.run(factory, connection -> {
                 mvcc = MvccDatabase.of(connection);
-                name = CacheMapping.hasTenants(factory) || RoutingDataSources.isUsedBy(factory)
-                        ? null
-                        : DatabaseName.of(connection);
+                name = CacheMapping.hasTenants(factory) || sources.mayChoose() ? null : DatabaseName.of(connection);
                 isolation = connection.getTransactionIsolation();
                 snapshotIsolation.run(connection);
                 var unused = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
-                return readFirst(connection);
+                long began = LeaseClock.nanos();
+                FingerprintReader reader = FingerprintReader.of(connection);
+                Fingerprint fingerprint = reader == null ? new Fingerprint(null, Map.of()) : reader.read(connection);
+                DatabaseSchema schema = readFirst(connection);
+                baseline = new Baseline(
+                        String.valueOf(connection.getMetaData().getURL()),
+                        ConnectionDefaults.of(connection, reader, visibility.poolPath()),
+                        reader,
+                        fingerprint,
+                        began);
+                return schema;
             });
             lateTables.postponeSearch();
             known.publish(found);

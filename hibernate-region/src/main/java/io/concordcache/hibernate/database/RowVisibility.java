@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -81,6 +82,7 @@ public final class RowVisibility {
     private boolean hasReportedDuplicates;
     private final AtomicLong samples = new AtomicLong();
     private volatile long nextSampleNanos = System.nanoTime();
+    private final AtomicBoolean hasSwitched = new AtomicBoolean();
     private volatile boolean isEnabled;
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
@@ -92,6 +94,9 @@ public final class RowVisibility {
 
     /** Returns whether a role may be served and stored; false while one of its tables is unknown. */
     public boolean isShared(Role role) {
+        if (hasSwitched.get()) {
+            return false;
+        }
         State known = state;
         return !isEnabled
                 || (known != null
@@ -106,6 +111,9 @@ public final class RowVisibility {
 
     /** Returns whether the result of a query may be served and stored. Null stands for any query. */
     public boolean isSharedQuery(@Nullable JdbcOperationQuery query) {
+        if (hasSwitched.get()) {
+            return false;
+        }
         State known = state;
         if (!isEnabled || (known != null && known.sharesAll())) {
             return true;
@@ -125,6 +133,21 @@ public final class RowVisibility {
             reportRestricted(sources.stream(), known.schema);
             return known.shares(sources);
         });
+    }
+
+    /** Records that connections switch to another database, schema or role, so that no rows count as shared any more. */
+    public void stopSharing() {
+        if (hasSwitched.compareAndSet(false, true)) {
+            LOG.warn(
+                    "The second-level cache serves no more reads, because a connection has switched to another database, schema, search path or role."
+                            + " If that selects a tenant, add a CurrentTenantIdentifierResolver. If all sessions see the same rows, add the setting {}database=main",
+                    RegionSettings.PREFIX);
+        }
+    }
+
+    @Nullable
+    SearchPath poolPath() {
+        return poolPath;
     }
 
     boolean isEnabled() {

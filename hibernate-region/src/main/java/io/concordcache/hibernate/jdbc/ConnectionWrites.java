@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionWrites implements ConnectionAdvice {
     private final Audience audience;
     private final Connection target;
+    private final ConnectionChecks checks;
 
     /** Both are null until the first statement that matters. */
     private @Nullable DatabaseName database;
@@ -27,6 +28,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     ConnectionWrites(Audience audience, Connection target) {
         this.audience = audience;
         this.target = target;
+        checks = new ConnectionChecks(audience, target);
     }
 
     boolean reportsTo(Audience other) {
@@ -82,11 +84,28 @@ final class ConnectionWrites implements ConnectionAdvice {
 
     @Override
     public StatementAdvice newStatement(@Nullable String sql) {
+        checks.beforeUse();
         return new StatementWrites(sql, StatementAuthor.get());
     }
 
     @Override
+    public void beforeSetSchema(String schema) {
+        checks.checked().forEach(each -> each.beforeSetSchema(schema));
+    }
+
+    @Override
+    public void beforeSetCatalog(String catalog) {
+        checks.checked().forEach(each -> each.beforeSetCatalog(catalog));
+    }
+
+    @Override
     public void commit(DriverCall call) throws SQLException {
+        if (checks.endTransaction() && !target.getAutoCommit()) {
+            WriteSet everything = collect(null, Subscriber::anything, new Parameters());
+            if (everything != null) {
+                var unused = transaction().execute(everything, () -> null, Runnable::run);
+            }
+        }
         if (transaction == null) {
             var unused = call.run();
         } else {
@@ -106,6 +125,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     @Override
     public void rollback(DriverCall call) throws SQLException {
         var unused = call.run();
+        var unusedToo = checks.endTransaction();
         if (transaction != null) {
             transaction().end();
         }
@@ -161,6 +181,7 @@ final class ConnectionWrites implements ConnectionAdvice {
             if (sql == null || author == StatementAuthor.CONCORD) {
                 return earlier;
             }
+            checks.beforeStatement(sql, parameters);
             return given == null
                     ? collect(earlier, subscriber -> subscriber.planOf(sql, author), parameters)
                     : collect(earlier, subscriber -> subscriber.planOf(sql, null), new Parameters());
@@ -175,11 +196,17 @@ final class ConnectionWrites implements ConnectionAdvice {
             return run(add(null, sql, parameters), call);
         }
 
+        @SuppressWarnings("ReferenceEquality") // a marker
         private @Nullable Object run(@Nullable WriteSet writes, DriverCall call) throws SQLException {
             Runnable earlier = completion;
             completion = null;
             try {
-                return writes == null ? call.run() : transaction().execute(writes, call, end -> completion = end);
+                Object result =
+                        writes == null ? call.run() : transaction().execute(writes, call, end -> completion = end);
+                if (author != StatementAuthor.CONCORD) {
+                    checks.afterAnswer(result);
+                }
+                return result;
             } finally {
                 if (earlier != null) {
                     earlier.run();

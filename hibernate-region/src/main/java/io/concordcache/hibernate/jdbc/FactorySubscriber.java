@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -18,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class FactorySubscriber implements Subscriber {
     private final RegionContext context;
     private final WriteTranslator translator;
+    private final DatabaseCheck check;
     private final StoreConnection store;
     private final Scope scope;
     private final @Nullable JtaPlatform jta;
 
-    public FactorySubscriber(RegionContext context, WriteTranslator translator) {
+    public FactorySubscriber(RegionContext context, WriteTranslator translator, DatabaseCheck check) {
+        this.check = check;
         this.context = context;
         this.translator = translator;
         store = context.store();
@@ -94,7 +97,12 @@ public final class FactorySubscriber implements Subscriber {
     }
 
     @Override
+    public DatabaseCheck check() {
+        return check;
+    }
+
+    @Override
     public void afterSchemaChange() {
-        context.database().lateTables().forgetTables();
+        check.afterSchemaChange();
     }
 }

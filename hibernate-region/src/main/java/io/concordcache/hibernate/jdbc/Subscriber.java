@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.UncommittedChanges;
@@ -47,6 +48,11 @@ public interface Subscriber {
     /** Runs work on a connection that is enlisted in this thread's JTA transaction. */
     void inJtaTransaction(Consumer<Connection> work) throws SQLException;
 
-    /** Follows a transaction that may have changed the schema, while its changes are still locked. Does not block. */
+    /** Returns null if the cache has no session factory yet. */
+    default @Nullable DatabaseCheck check() {
+        return null;
+    }
+
+    /** Follows a transaction that may have changed the schema, while its changes are still locked. Waits briefly for the new catalog. */
     void afterSchemaChange();
 }

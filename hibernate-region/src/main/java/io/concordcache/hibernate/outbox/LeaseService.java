@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.outbox;
 
-import io.concordcache.hibernate.compat.connection.RoutingDataSources;
+import io.concordcache.hibernate.compat.connection.ConnectionSources;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
@@ -84,7 +84,7 @@ public final class LeaseService implements AutoCloseable {
                 || factory.getProperties().get("hibernate.multi_tenant.schema_mapper") != null) {
             throw LeaseDialect.refusal("each tenant has its own database or schema", "use a discriminator column");
         }
-        if (settings.database().isEmpty() && RoutingDataSources.isUsedBy(factory)) {
+        if (settings.database().isEmpty() && ConnectionSources.of(factory).isRouter()) {
             throw LeaseDialect.refusal(
                     "the data source routes to several databases",
                     "set " + RegionSettings.PREFIX + "database if they are a primary and its replicas");

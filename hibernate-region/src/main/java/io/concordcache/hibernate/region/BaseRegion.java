@@ -72,6 +72,8 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     /** Null until the first attempt to open, because the store's settings are loaded in the background. Guarded by the handle. */
     private @Nullable RegionConfiguration configuration;
 
+    private volatile boolean isNew;
+
     public BaseRegion(RegionContext context, String name, RegionSettings.Kind kind) {
         this.context = context;
         this.name = name;
@@ -102,6 +104,11 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         return handle.current() != null;
     }
 
+    /** Returns whether the region's cache did not exist when this instance started, so that it has no older entries. */
+    public final boolean isNew() {
+        return isNew;
+    }
+
     /** Returns whether the region may be read and filled now. */
     public final boolean isUsable() {
         return store().isUsable(this);
@@ -126,6 +133,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         DefinitionRequest request = configuration.requestTo(store);
         if (existing == null) {
             existing = create(request.definition());
+            isNew = true;
         }
         CacheDefinition definition = existing.definition();
         if (!isOpen() && !definition.equals(request.definition())) {

@@ -8,10 +8,11 @@ import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.concurrent.LeaseClock;
 import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
-/** Sends reads of watched tables to the database, unless this node has recently applied their changes by plain SQL. Thread-safe. */
+/** Sends reads to the database, unless this node has recently checked it, and has applied the changes of watched tables by plain SQL. Thread-safe. */
 public final class FreshnessGate {
     /** Knows the plain SQL of a session's transaction, and that of this node which no poll has seen. A reader is a role, or a query space without a key. */
     public interface OwnChanges {
@@ -33,10 +34,16 @@ public final class FreshnessGate {
     private final long maxStalenessNanos;
     private volatile @Nullable Scope scope;
     private volatile @Nullable Poll lastPoll;
+    private volatile BooleanSupplier check = () -> false;
 
     public FreshnessGate(SqlChangeSettings settings) {
         isEnabled = settings.isEnabled();
         maxStalenessNanos = settings.maxStaleness().toNanos();
+    }
+
+    /** Connects the database check, which may block briefly. Until then, all reads are denied. */
+    public void requireCheck(BooleanSupplier allowsHits) {
+        check = allowsHits;
     }
 
     /**
@@ -70,6 +77,10 @@ public final class FreshnessGate {
 
     /** Must be called before the store is read. */
     public boolean allows(Role role, boolean keyHasTenant) {
+        return check.getAsBoolean() && pollsAllow(role, keyHasTenant);
+    }
+
+    private boolean pollsAllow(Role role, boolean keyHasTenant) {
         Scope watched = scope;
         return watched == null
                 ? !isEnabled
@@ -78,14 +89,20 @@ public final class FreshnessGate {
 
     /** Returns null if a hit is allowed. Must be called before the store is read. May run statements in the session's transaction. */
     public @Nullable MissReason bypassReason(Role role, Bytes key, SharedSessionContractImplementor session) {
+        if (!check.getAsBoolean()) {
+            return MissReason.BYPASSED_DATABASE_CHECK;
+        }
         OwnChanges own = ownChanges(role, session);
         // In this order, because this node's commits are remembered only for the bound.
         return reasonOf(
-                own == null || own.allowsHit(role, key), allows(role, session.getTenantIdentifierValue() != null));
+                own == null || own.allowsHit(role, key), pollsAllow(role, session.getTenantIdentifierValue() != null));
     }
 
     /** Returns null if a hit is allowed. Must be called before the store is read. May run a statement in the session's transaction. */
     public @Nullable MissReason bypassReasonOfSpace(String space, SharedSessionContractImplementor session) {
+        if (!check.getAsBoolean()) {
+            return MissReason.BYPASSED_DATABASE_CHECK;
+        }
         OwnChanges own = ownChanges(space, session);
         return reasonOf(own == null || own.allowsHit(space, null), allowsSpace(space));
     }

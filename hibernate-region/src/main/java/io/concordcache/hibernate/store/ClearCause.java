@@ -16,6 +16,7 @@ public enum ClearCause {
     TOO_MANY_ROWS,
     PLAIN_SQL,
     EVICTION,
+    DATABASE_CHECK,
     OUTAGE;
 
     /** Returns the reason for the misses that follow. */
@@ -32,6 +33,7 @@ public enum ClearCause {
             case TOO_MANY_ROWS -> MissReason.CLEARED_TOO_MANY_ROWS;
             case PLAIN_SQL -> MissReason.CLEARED_PLAIN_SQL;
             case EVICTION -> MissReason.CLEARED_EVICTION;
+            case DATABASE_CHECK -> MissReason.CLEARED;
             case OUTAGE -> MissReason.CLEARED_OUTAGE;
         };
     }

@@ -85,6 +85,7 @@ public final class StoreConnection implements AutoCloseable {
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
     private volatile boolean isClosed;
+    private volatile boolean isPrivate;
 
     /** The classes allowed in values. */
     private record AllowedClasses(FilterMode mode, List<String> patterns) {}
@@ -155,7 +156,9 @@ public final class StoreConnection implements AutoCloseable {
                     : NodeRegistry.open(settings.uri(), owner, ofUri.node());
             AllowedClasses admitted =
                     new AllowedClasses(filter == null ? ofUri.filterMode() : filter, ofUri.serializationAllow());
-            return new StoreConnection(node.store(), node::close, settings, ofUri, admitted);
+            StoreConnection opened = new StoreConnection(node.store(), node::close, settings, ofUri, admitted);
+            opened.isPrivate = owner != null;
+            return opened;
         } catch (ConfigurationException | StartException e) {
             throw new CacheException(RegionSettings.PREFIX + "uri=" + settings.uri() + ": " + e.getMessage(), e);
         }
@@ -164,6 +167,11 @@ public final class StoreConnection implements AutoCloseable {
     /** Returns the settings with which the store was opened; the defaults if they are unknown. */
     public ConcordSettings storeSettings() {
         return storeSettings;
+    }
+
+    /** Returns whether no other session factory can use the store. */
+    public boolean isPrivate() {
+        return isPrivate;
     }
 
     public CacheStore store() {

@@ -206,7 +206,7 @@ class OwnSqlTest extends ChangeFixture {
         CountingSource source = new CountingSource();
         source.setURL(url);
         sql("create table audit (id integer)");
-        startWarm(Map.of("hibernate.connection.datasource", source));
+        startWarm(Map.of("hibernate.connection.datasource", source, "hibernate.cache.concord.database", "shop"));
         Map.of("select 1", 1, "insert into audit values (1)", 1, RENAME, 2).forEach((statement, cost) -> {
             source.prepared.set(0);
             assertThat(Databases.selects(

@@ -38,6 +38,7 @@ class PollLagTest extends ChangeFixture {
     private void start(String bound, Map<String, ?> own) {
         Map<String, Object> settings = new HashMap<>(own);
         settings.put(BOUND, bound);
+        settings.put("hibernate.cache.concord.database", "shop"); // FairPool is no listed pool
         startShop(settings);
         product(1).caches("tea");
         log = closeLater(new LogLines("io.concordcache"));

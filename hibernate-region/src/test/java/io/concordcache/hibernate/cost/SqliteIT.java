@@ -67,6 +67,7 @@ class SqliteIT extends FamilyFixture {
                     new Class<?>[] {Connection.class},
                     (proxy, method, arguments) ->
                             method.getName().equals("close") ? null : method.invoke(shared, arguments));
+            settings.put("hibernate.cache.concord.database", "shop");
             settings.put("hibernate.connection.datasource", new SQLiteDataSource() {
                 @Override
                 public Connection getConnection() {

@@ -12,11 +12,11 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 
 /** A connection pool that calls a listener around writes and commits. A statement that would wait for a row lock fails. */
 @SuppressWarnings("serial") // never serialized
-final class PausingConnections implements ConnectionProvider, AutoCloseable {
+final class PausingConnections extends ListedProvider implements AutoCloseable {
     private static final Set<String> WRITES = Set.of("executeUpdate", "executeBatch");
 
     enum Point {
@@ -86,7 +86,7 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
     }
 
     @Override
-    public Connection getConnection() throws SQLException {
+    protected Connection connect() throws SQLException {
         Connection pooled = idle.poll();
         if (pooled != null) {
             return pooled;
@@ -140,16 +140,6 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
     @Override
     public boolean supportsAggressiveRelease() {
         return false;
-    }
-
-    @Override
-    public boolean isUnwrappableAs(Class<?> type) {
-        return type.isInstance(this);
-    }
-
-    @Override
-    public <T> T unwrap(Class<T> type) {
-        return type.cast(this);
     }
 
     @Override

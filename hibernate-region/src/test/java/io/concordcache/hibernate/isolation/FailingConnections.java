@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.isolation;
 
-import io.concordcache.hibernate.NonWrappingService;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.CallableStatement;
@@ -9,10 +8,10 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 
 /** Connections on which one call fails, and can reach the database later. */
-final class FailingConnections extends NonWrappingService implements ConnectionProvider {
+final class FailingConnections extends ListedProvider {
     private static final long serialVersionUID = 1;
 
     /** What the driver does after the failure. */
@@ -51,7 +50,7 @@ final class FailingConnections extends NonWrappingService implements ConnectionP
     }
 
     @Override
-    public Connection getConnection() throws SQLException {
+    protected Connection connect() throws SQLException {
         Connection connection = DriverManager.getConnection(url);
         return decorate(Connection.class, connection, connection);
     }

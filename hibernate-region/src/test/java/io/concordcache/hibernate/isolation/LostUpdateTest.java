@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Jta;
-import io.concordcache.hibernate.NonWrappingService;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.stress.Database;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.hibernate.Session;
 import org.hibernate.dialect.MariaDBDialect;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 import org.hibernate.query.MutationQuery;
 import org.hibernate.query.SynchronizeableQuery;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class LostUpdateTest extends WalletFixture {
     private static final String REFUSAL = "Record has changed since last read";
 
-    private static final class ProbeRefusingConnections extends NonWrappingService implements ConnectionProvider {
+    private static final class ProbeRefusingConnections extends ListedProvider {
         private static final long serialVersionUID = 1;
 
         private final String url;
@@ -46,7 +45,7 @@ class LostUpdateTest extends WalletFixture {
         }
 
         @Override
-        public Connection getConnection() throws SQLException {
+        protected Connection connect() throws SQLException {
             if (Thread.currentThread().getName().startsWith("concord-hibernate-probe")) {
                 throw new SQLException("the pool is exhausted");
             }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.DatabaseServer;
-import io.concordcache.hibernate.NonWrappingService;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.raft.store.RoleUse;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("each-version")
 @Tag("slow")
 class SampledReplicaTest extends WalletFixture {
-    private static final class Router extends NonWrappingService implements ConnectionProvider {
+    private static final class Router extends ListedProvider {
         private static final long serialVersionUID = 1;
 
         private final String primary = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
@@ -42,7 +41,7 @@ class SampledReplicaTest extends WalletFixture {
         }
 
         @Override
-        public Connection getConnection() throws SQLException {
+        protected Connection connect() throws SQLException {
             Connection connection = DriverManager.getConnection(usesReplica ? replica : primary);
             connection.setTransactionIsolation(isolation);
             return connection;

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.fixture.ListedProvider;
 
 /** Gives read-only transactions a connection to the replica, and all others one to the primary. */
 @SuppressWarnings("serial") // never serialized
-final class RoutingConnections implements ConnectionProvider {
+final class RoutingConnections extends ListedProvider {
     private static final ThreadLocal<Boolean> READ_ONLY = ThreadLocal.withInitial(() -> false);
     private static final AtomicLong REPLICA_TRANSACTIONS = new AtomicLong();
 
@@ -51,7 +51,7 @@ final class RoutingConnections implements ConnectionProvider {
     }
 
     @Override
-    public Connection getConnection() throws SQLException {
+    protected Connection connect() throws SQLException {
         return (isReadOnly() ? replica : primary).getConnection();
     }
 
@@ -63,15 +63,5 @@ final class RoutingConnections implements ConnectionProvider {
     @Override
     public boolean supportsAggressiveRelease() {
         return false;
-    }
-
-    @Override
-    public boolean isUnwrappableAs(Class<?> type) {
-        return type.isInstance(this);
-    }
-
-    @Override
-    public <T> T unwrap(Class<T> type) {
-        return type.cast(this);
     }
 }

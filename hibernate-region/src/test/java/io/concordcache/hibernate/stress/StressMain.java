@@ -156,6 +156,7 @@ final class StressMain {
         StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(opened, canary, notes));
         if (Workload.ofThisProcess().hasLease()) {
             registry.applySetting("hibernate.connection.datasource", new LeaseConnections(database, canary));
+            registry.applySetting("hibernate.cache.concord.database", "stress");
         }
         if (Workload.ofThisProcess() == Workload.WITH_REPLICA) {
             registry.applySetting("hibernate.connection.provider_class", new RoutingConnections(database));

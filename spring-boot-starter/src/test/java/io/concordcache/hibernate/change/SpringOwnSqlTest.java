@@ -60,6 +60,8 @@ class SpringOwnSqlTest extends ChangeFixture {
         factory.setManagedTypes(
                 PersistenceManagedTypes.of(Shop.Category.class.getName(), Shop.Product.class.getName()));
         factory.setJpaPropertyMap(Map.of(
+                "hibernate.cache.concord.database",
+                "shop",
                 STORE,
                 store,
                 WATCHED,

@@ -20,6 +20,10 @@ public interface ConnectionAdvice {
     /** Surrounds {@code close}, which commits with some drivers and pools. */
     void close(DriverCall call) throws SQLException;
 
+    void beforeSetSchema(String schema);
+
+    void beforeSetCatalog(String catalog);
+
     /** Follows {@code abort}, on any thread. */
     void afterAbort();
 

@@ -99,6 +99,16 @@ public final class ConnectionProxy implements InvocationHandler {
             case "unwrap" -> {
                 return unwrap(proxy, (Class<?>) arguments[0]);
             }
+            case "setSchema" -> {
+                if (arguments[0] instanceof String schema) {
+                    advice.beforeSetSchema(schema);
+                }
+            }
+            case "setCatalog" -> {
+                if (arguments[0] instanceof String catalog) {
+                    advice.beforeSetCatalog(catalog);
+                }
+            }
             case "getCopyAPI", "getQueryExecutor", "getFastpathAPI" -> advice.beforeEscape();
             default -> {
                 if (Statement.class.isAssignableFrom(method.getReturnType())) { // includes a driver's own methods

@@ -43,7 +43,7 @@ public final class ProviderDecorator {
                 return null;
             }
         }
-        Object result = invocation.proceed();
+        Object result = BackgroundLoans.proceed(invocation);
         return result instanceof Connection connection && !ObservedConnections.isObserved(connection)
                 ? ConnectionProxy.of(connection, advices.apply(connection))
                 : result;

@@ -67,6 +67,11 @@ public final class Proxies {
         }
     }
 
+    /** Returns what a proxy decorates, or the service itself if it is none. */
+    public static Object targetOf(Object service) {
+        return isProxy(service) ? targetOf(((Handler) Proxy.getInvocationHandler(service)).target) : service;
+    }
+
     public static @Nullable Advice adviceOf(Object service) {
         return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).advice : null;
     }

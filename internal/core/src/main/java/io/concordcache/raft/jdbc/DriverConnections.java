@@ -1,9 +1,11 @@
 package io.concordcache.raft.jdbc;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the driver's connection behind pools and proxies. */
@@ -64,6 +66,20 @@ public final class DriverConnections {
     /** Returns whether PostgreSQL will answer a commit with a rollback, which its driver reports as a success. Sends nothing, and never throws. */
     public static boolean isAborted(Connection connection) {
         return "FAILED".equals(transactionState(connection));
+    }
+
+    /** Returns whether PostgreSQL's own driver reports that no transaction is open. Sends nothing, and never throws. */
+    public static boolean isIdle(Connection connection) {
+        return "IDLE".equals(transactionState(connection));
+    }
+
+    /** Returns a thread-safe map that compares connections by identity, and does not keep them from being collected. */
+    public static <V> Map<Connection, V> newMap() {
+        return Caffeine.newBuilder()
+                .weakKeys()
+                .executor(Runnable::run)
+                .<Connection, V>build()
+                .asMap();
     }
 
     /** Returns whether {@link #isAborted} can tell, which needs PostgreSQL's own driver. */

@@ -79,6 +79,8 @@ public enum MissReason {
             "Changes by plain SQL were not recorded, or not applied in time. If that continues, fix the cause that the log names."),
     /** Usually follows from an outage too, and has its own alert. */
     BYPASSED_OUTBOX_LEASE,
+    /** Follows from an outage of the database, or lasts only while a start or a schema change is checked. */
+    BYPASSED_DATABASE_CHECK,
     /** A part of the entity graph or fetch profile has no entry now, or hits cannot reproduce it. */
     BYPASSED_FETCH_PLAN,
     /** A hit would cost more SQL than a miss, as when the elements of a collection have no entries now. */

@@ -1,0 +1,80 @@
+package io.concordcache.hibernate.jdbc;
+
+import io.concordcache.hibernate.check.CheckedConnection;
+import io.concordcache.hibernate.check.DatabaseCheck;
+import io.concordcache.hibernate.compat.jdbc.Parameters;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reports one borrowed connection to the checks of the caches on its database. Confined to the connection's thread. */
+final class ConnectionChecks {
+    private final Audience audience;
+    private final Connection target;
+
+    /** Null until the first use, because a lazy proxy must not fetch its target earlier. */
+    private @Nullable List<CheckedConnection> checked;
+
+    private boolean isInTransaction;
+    private boolean mayHaveWritten;
+    private long catalogVersion;
+
+    ConnectionChecks(Audience audience, Connection target) {
+        this.audience = audience;
+        this.target = target;
+    }
+
+    /** A physical connection is checked when this is first called. */
+    List<CheckedConnection> checked() {
+        if (checked == null) {
+            checked = new ArrayList<>(1);
+            for (Subscriber subscriber : audience.subscribers()) {
+                DatabaseCheck check = subscriber.check();
+                CheckedConnection watched = check == null ? null : check.watch(target);
+                if (watched != null) {
+                    checked.add(watched);
+                }
+            }
+        }
+        return checked;
+    }
+
+    /** Precedes the creation of a statement. */
+    void beforeUse() {
+        if (!checked().isEmpty() && !isInTransaction) {
+            isInTransaction = true;
+            catalogVersion = catalogVersion();
+        }
+    }
+
+    private long catalogVersion() {
+        long sum = 0;
+        for (Subscriber subscriber : audience.subscribers()) {
+            DatabaseCheck check = subscriber.check();
+            sum += check == null ? 0 : check.catalogVersion();
+        }
+        return sum;
+    }
+
+    void beforeStatement(String sql, Parameters parameters) {
+        beforeUse();
+        for (CheckedConnection each : checked()) {
+            each.beforeStatement(sql, parameters::get);
+        }
+    }
+
+    void afterAnswer(@Nullable Object result) {
+        mayHaveWritten |= !(result instanceof ResultSet);
+        checked().forEach(CheckedConnection::afterAnswer);
+    }
+
+    /** Ends a transaction. Returns whether it may have written through a cascade or trigger that was not known then. */
+    boolean endTransaction() {
+        boolean isOutdated = isInTransaction && mayHaveWritten && catalogVersion != catalogVersion();
+        isInTransaction = false;
+        mayHaveWritten = false;
+        return isOutdated;
+    }
+}

@@ -1,0 +1,50 @@
+package io.concordcache.hibernate.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.store.ReadLevel;
+import java.util.Map;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class SingleNodeCheckTest extends TenantContract {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.SINGLE_NODE;
+    }
+
+    @Test
+    void aPrivateStoreHasHitsAtOnce() {
+        Map<String, Object> settings = Map.of(
+                "hibernate.connection.url", url,
+                "hibernate.hbm2ddl.auto", "none",
+                "hibernate.cache.region.factory_class", "concord");
+        SessionFactory instance = closeLater(new Databases().open(settings, Account.class));
+        assertThat(balances(instance)).containsOnly(100);
+        assertThat(hits(instance)).isTrue();
+    }
+
+    @Test
+    void theEntryOfACrashedInstanceKeepsNothing() {
+        SessionFactory first = start();
+        awaitHits(first, 100);
+        long roster = store().cache(rosterName()).id();
+        Bytes key = store().keys(roster, ReadLevel.LINEARIZABLE).next();
+        Bytes presence = store().get(roster, key, ReadLevel.LINEARIZABLE).value();
+        first.close();
+        store().execute(new Command.Write(roster, key, Condition.ANY, new Mutation.Put(presence, Expiry.ETERNAL)));
+        elsewhere("update Account set balance = 5");
+
+        assertThat(balances(start())).containsOnly(5);
+        assertThat(store().get(roster, key, ReadLevel.LINEARIZABLE)).isNull();
+    }
+}
