@@ -17,7 +17,7 @@ final class JdbcWrites {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcWrites.class);
     private static final String ANY_EVENT = "INSERT UPDATE DELETE";
 
-    /** Each selects the schema and the name of the tables with triggers, by the start of the product's name. */
+    /** By product. Each selects the schema and the name of the tables with triggers, and the events if it can tell them. */
     private static final Map<String, String> TRIGGERS = Map.of(
             "H2",
             "select EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE, EVENT_MANIPULATION from INFORMATION_SCHEMA.TRIGGERS",
@@ -26,7 +26,8 @@ final class JdbcWrites {
             "SQLite",
             "select null, tbl_name from sqlite_master where type = 'trigger'",
             "Oracle",
-            "select table_owner, table_name from all_triggers where status = 'ENABLED' and table_name is not null",
+            "select table_owner, table_name, triggering_event from all_triggers where status = 'ENABLED' and table_name is not null"
+                    + " and table_owner not in (select username from all_users where oracle_maintained = 'Y')",
             "Microsoft SQL Server",
             "select object_schema_name(parent_id), object_name(parent_id) from sys.triggers where parent_class = 1 and is_disabled = 0");
 
@@ -88,7 +89,7 @@ final class JdbcWrites {
                     List.of(),
                     row -> found.addTrigger(
                             new Catalog.TableName(catalog, row.getString(1), row.getString(2)),
-                            product.equals("H2") ? row.getString(3) : ANY_EVENT,
+                            row.getMetaData().getColumnCount() > 2 ? row.getString(3) : ANY_EVENT,
                             null));
             return true;
         } catch (SQLException e) {

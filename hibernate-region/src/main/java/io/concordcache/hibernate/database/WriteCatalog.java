@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What the database does in answer to a write or a call, for all relations and routines, mapped or not. Names are {@linkplain SqlNames normalized}, and
  * objects of one name are merged.
  *
- * @param routines the bodies of those that may write, and no body for a procedure that cannot
+ * @param routines the bodies of all with each name
  * @param schemas those that have been read
  * @param ownSchemas those that may have cached data. An audit trail often has tables of the same names in another
  * @param cascades those that lead to a table with a trigger

@@ -35,13 +35,15 @@ public final class SqlReader {
     private static final List<String> TRANSACTION_MODES =
             List.of("work", "transaction", "tran", "isolation", "read", "deferred", "immediate", "exclusive");
 
+    private static final List<String> BEFORE_UPDATE_CLAUSE = List.of("for", "key", "keep");
+
     /** After a verb, each shows that it is a clause or a column. */
     private static final List<String> NO_TABLE = List.of(
             "set", "as", "values", "default", "overriding", "and", "is", "in", "when", "where", "then", "else", "end");
 
     /** Where statements need no separator, each of these may begin another. */
-    private static final List<String> STATEMENTS = List.of(
-            "insert update delete merge exec execute commit begin create alter drop truncate output bulk".split(" "));
+    private static final List<String> STATEMENTS =
+            List.of("insert update delete merge exec execute commit begin create alter drop truncate bulk".split(" "));
 
     private final SqlSyntax syntax;
     private final Set<SqlWrite> writes = new LinkedHashSet<>();
@@ -142,9 +144,12 @@ public final class SqlReader {
             return false;
         }
         for (int at = statement.skip(0); at < statement.size(); at = statement.skip(at)) {
-            boolean isClause = statement.is(at - 1, "for") || statement.is(at - 1, "then");
+            boolean isClause = statement.isAny(at - 1, BEFORE_UPDATE_CLAUSE)
+                    || statement.is(at - 1, "then")
+                    || statement.is(at - 1, "do");
+            boolean isSecondTarget = statement.is(at, "into") && at > 1 && !statement.is(0, "select");
             boolean isQuery = statement.is(at, "select") && (statement.is(0, "update") || statement.is(0, "delete"));
-            if (isQuery || (statement.isAny(at, STATEMENTS) && !isClause)) {
+            if (isQuery || isSecondTarget || (statement.isAny(at, STATEMENTS) && !isClause)) {
                 return true;
             }
         }
@@ -343,7 +348,7 @@ public final class SqlReader {
                 }
                 int end = code.find(i, List.of());
                 endOfMerge = code.is(i, "merge") ? end : endOfMerge;
-                List<SqlWrite> read = reader.read(code.slice(i, end));
+                List<SqlWrite> read = reader.read(code.slice(i, end).split(';').getFirst());
                 isOpaque |= read.isEmpty();
                 read.forEach(found);
             } else if (code.isName(i) && code.is(i + 1, '(') && i != table) {
@@ -356,11 +361,12 @@ public final class SqlReader {
         if (!WriteSyntax.isVerb(code, at)) {
             return false;
         }
+        if (at == 0) {
+            return true;
+        }
         boolean isUpdate = code.is(at, "update");
         boolean isDelete = code.is(at, "delete");
-        if ((isUpdate && (code.is(at - 1, "for") || code.is(at - 1, "key")))
-                || code.is(at - 1, "on")
-                || code.is(at - 1, "or")) {
+        if ((isUpdate && code.isAny(at - 1, BEFORE_UPDATE_CLAUSE)) || code.is(at - 1, "on") || code.is(at - 1, "or")) {
             return false;
         }
         if (code.is(at + 1, '(')) {
@@ -368,6 +374,6 @@ public final class SqlReader {
         }
         return code.isName(at + 1)
                 ? !code.isAny(at + 1, NO_TABLE) && (isDelete || !code.is(at + 1, "from"))
-                : at == 0 || code.is(at + 1, '{') || code.is(at + 1, '@') || code.is(at + 1, '.');
+                : code.is(at + 1, '{') || code.is(at + 1, '@') || code.is(at + 1, '.');
     }
 }

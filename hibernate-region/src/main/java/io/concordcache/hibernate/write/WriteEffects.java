@@ -126,16 +126,18 @@ final class WriteEffects {
                 addUnknownName();
             }
         }
-        code.procedures()
-                .forEach(
-                        name -> call(catalog == null ? null : catalog.routines().get(name)));
+        code.procedures().forEach(this::call);
     }
 
     /** Unlike a function or a trigger, a procedure can control the transaction. */
-    private void call(@Nullable Set<SqlSummary> procedure) {
+    private void call(String name) {
+        WriteCatalog catalog = database.catalog;
+        Set<SqlSummary> procedure = catalog == null ? null : catalog.routines().get(name);
         if (procedure == null) {
-            addUnknownName();
-            traits.add(SqlTrait.MAY_COMMIT);
+            if (!name.equals("identity")) { // how Hibernate asks HSQLDB for a generated key
+                addUnknownName();
+                traits.add(SqlTrait.MAY_COMMIT);
+            }
             return;
         }
         for (SqlSummary body : procedure) {

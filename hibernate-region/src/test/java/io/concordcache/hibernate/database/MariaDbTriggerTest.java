@@ -28,10 +28,26 @@ class MariaDbTriggerTest extends TriggerContract {
 
     @Override
     void function(String statement) {
+        function(DatabaseServer.select(url, "select current_user()").replaceFirst("@(.*)", "@'$1'"), statement);
+    }
+
+    private void function(String definer, String statement) {
         DatabaseServer.execute(
                 adminUrl,
-                "create function count_visit() returns int deterministic begin " + statement + "; return 1; end");
+                "create definer = %s function count_visit() returns int deterministic begin %s; return 1; end"
+                        .formatted(definer, statement));
         cleanup.add("drop function count_visit");
+    }
+
+    @Test
+    void aFunctionWhoseSourceIsHiddenIsSeen() {
+        function("current_user", COUNT_VISIT);
+        openLibrary();
+        assertCaches(VISITS, 0);
+
+        jdbc("select count_visit()");
+
+        assertCaches(VISITS, 1);
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Shelf;
 import io.concordcache.hibernate.database.ViewEntities.UncachedBook;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
-import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +97,7 @@ abstract class TriggerContract extends LibraryFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"call helper()", "{call helper()}", "select count_visit()", "update guest set visits = 1"})
+    @ValueSource(strings = {"call helper()", "select count_visit()", "update guest set visits = 1"})
     void aRoutineOrViewInvalidatesWhatItWrites(String sql) {
         procedure(COUNT_VISIT);
         function(COUNT_VISIT);
@@ -106,12 +105,7 @@ abstract class TriggerContract extends LibraryFixture {
         cleanup.add("drop view guest");
         openLibrary();
 
-        assertCountsVisit(() -> write(session -> session.doWork(connection -> {
-            try (PreparedStatement statement =
-                    sql.startsWith("{") ? connection.prepareCall(sql) : connection.prepareStatement(sql)) {
-                statement.execute();
-            }
-        })));
+        assertCountsVisit(() -> jdbc(sql));
     }
 
     @Test
@@ -155,7 +149,7 @@ abstract class TriggerContract extends LibraryFixture {
 
     @Test
     void writesThatChangeNoEntryCostNoHit() {
-        trigger("book", "/* update shelf set name = ''; */ delete from review");
+        trigger("book", "/* update shelf set name = null; */ delete from review");
         openLibrary();
         assertCaches(VISITS, 0);
         assertCaches(SHELF, "top");

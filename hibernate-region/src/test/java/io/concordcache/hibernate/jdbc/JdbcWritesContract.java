@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
 
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.hibernate.CacheMode;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -205,6 +207,22 @@ abstract class JdbcWritesContract extends ShopFixture {
         reader.inTransaction(session -> session.find(Product.class, 1L).name = "green tea");
         assertThat(DatabaseServer.select(url, "select price from Product where id = 1"))
                 .isEqualTo("12");
+    }
+
+    /** Hibernate takes the shelf for unchanged, and learns otherwise only from the marker that the JDBC write has locked. */
+    @Test
+    void anEditThatUndoesAMoveByKeyInvalidatesBothShelves() {
+        writer.inTransaction(session -> {
+            session.setCacheMode(CacheMode.IGNORE);
+            Product product = session.find(Product.class, 1L);
+            assertThatCode(() -> jdbc(
+                            connection -> execute(connection, "update Product set shelf_id = 2 where shelf_id = 1")))
+                    .doesNotThrowAnyException();
+            awaitHits();
+            product.name = "green tea";
+        });
+
+        assertNoNodeIsStale();
     }
 
     /** The old state must not be cached again before the database commits, nor be served after that. */

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -67,10 +68,11 @@ class SqlReaderPropertiesTest {
     private boolean covers(List<SqlWrite.Rows> read, Set<List<Long>> rows, Set<List<Long>> unchanged) {
         return rows.stream()
                 .filter(row -> !unchanged.contains(row))
-                .allMatch(row -> read.stream().anyMatch(each -> each.values().entrySet().stream()
-                        .allMatch(column -> column.getValue().stream()
-                                .map(this::evaluate)
-                                .anyMatch(row.get(COLUMNS.indexOf(column.getKey()))::equals))));
+                .allMatch(row -> read.stream()
+                        .anyMatch(each -> each.values().entrySet().stream()
+                                .allMatch(column -> column.getValue().stream()
+                                        .map(this::evaluate)
+                                        .anyMatch(row.get(COLUMNS.indexOf(column.getKey()))::equals))));
     }
 
     private Object evaluate(SqlValue value) {
@@ -142,13 +144,15 @@ class SqlReaderPropertiesTest {
 
     @Test
     void noTextMakesTheReaderFail() {
-        String[] words = ("update delete insert merge into from set where values using key on conflict do call t u . . , , ( ) = ? 1 'a'"
-                        + " { } ; as join only and in between truncate copy create drop table temp refresh materialized view language $$")
-                .split(" ");
+        String[] words =
+                ("update delete insert merge into from set where values using key on conflict do call t u . . , , ( ) = ? 1 'a'"
+                                + " { } ; as join only and in between truncate copy create drop table temp refresh materialized view language $$")
+                        .split(" ");
         for (int run = 0; run < 20 * RUNS; run++) {
             String sql = Stream.generate(() -> pick(words) + pick(" ", " ", " ", " ", " t ", " (t) ", ""))
                     .limit(random.nextInt(10))
-                    .collect(Collectors.joining("", pick("", "update ", "delete ", "insert into t ", "merge into t "), ""));
+                    .collect(Collectors.joining(
+                            "", pick("", "update ", "delete ", "insert into t ", "merge into t "), ""));
             SqlSyntax syntax = SqlSyntax.values()[random.nextInt(SqlSyntax.values().length)];
             assertThatCode(() -> List.of(
                             SqlReader.read(sql, syntax),

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,6 +63,9 @@ class SqlReaderTest {
             H2 => call next value for s => ~~
             ORACLE => begin p; commit; end; => opaque MAY_COMMIT
             ORACLE => insert all into t values (1) into u values (1) select 1 from dual => opaque
+            SQL_SERVER => insert into t (a) output inserted.id values (?) => INSERT t {}
+            SQL_SERVER => delete from t output deleted.id into u => opaque MAY_COMMIT
+            UNKNOWN => select a from t for read only with rs use and keep update locks => ~~
             SQL_SERVER => select 1 exec p => opaque MAY_COMMIT
             SQL_SERVER => update u set a = 1 from t u where u.id = 1 => UPDATE t {} {}; UPDATE u {} {}
             SQLITE => insert or replace into t (id) values (1) => opaque

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
+
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
 import jakarta.persistence.Column;
@@ -33,11 +34,13 @@ import org.hibernate.annotations.NaturalIdCache;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which entries of varied mappings a JDBC write invalidates. All others remain hits. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeyedWritesTest {
     @Entity(name = "Pet")
@@ -102,6 +105,7 @@ class KeyedWritesTest {
     private SessionFactory factory;
 
     @BeforeAll
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no other way to load by natural id
     void open() {
         DatabaseServer.execute(
                 url,
@@ -173,7 +177,7 @@ class KeyedWritesTest {
             insert into Dog (id, bones) values (2, 5)              | pet2
             insert into Pet (name, id, age) values ('x', 1 + 2, 1) | ~~
             insert into Chip (id, code) values (2, 'd')            | pet2
-            update Chip set id = 2 where id = 1                    | pet1 pet2
+            update Chip set id = 2 where id = 1                    | name pet1 pet2
             insert into Pet_tags (Pet_id, tags) values (1, 'v')    | tags1
             delete from Pet_tags where Pet_id = 2                  | tags2
             update Pet_tags set Pet_id = 3 - Pet_id where Pet_id = 2 | tags1 tags2
