@@ -157,6 +157,7 @@
       io.concordcache.spring.ConcordFailureAnalyzer
       io.concordcache.spring.ConcordHealthAutoConfiguration
       io.concordcache.spring.ConcordHibernateAutoConfiguration
+      io.concordcache.spring.ConcordJdbcAutoConfiguration
       io.concordcache.spring.ConcordMetricsAutoConfiguration
       io.concordcache.spring.session.ConcordSession
       io.concordcache.spring.session.ConcordSessionAutoConfiguration

@@ -13,6 +13,7 @@ import io.concordcache.hibernate.event.PlannedWriteListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
+import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
@@ -51,6 +52,7 @@ public final class ConcordIntegrator implements Integrator {
             reportDisabled(settings);
         }
         if (regions == null) {
+            ApplicationObserver.in(settings).forEach(ApplicationObserver::afterFactory);
             reportIfInactive(services, sessionFactory.getSessionFactoryOptions());
             return;
         }

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.config.ReplacedCaches;
+import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
@@ -186,7 +187,8 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                     RegionSettings.PREFIX
                             + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
         }
-        SessionFactoryCache cache = new SessionFactoryCache(this, options, settings, observersOf(properties));
+        SessionFactoryCache cache = new SessionFactoryCache(
+                this, options, settings, observersOf(properties), ApplicationObserver.in(properties));
         if (wasSchemaReset) {
             cache.clearAfterSchemaReset();
         }

@@ -3,7 +3,10 @@ package io.concordcache.hibernate;
 import io.concordcache.hibernate.compat.reflect.BootInternals;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.jdbc.JdbcObserver;
+import io.concordcache.hibernate.quarkus.QuarkusApplication;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,6 +63,7 @@ final class QuarkusBootstrap implements SessionFactoryServiceRegistryFactory {
     private static Map<String, Object> runTimeProperties(Map<String, Object> given) {
         Map<String, Object> properties = new HashMap<>(given);
         properties.remove(ConcordRegionFactory.REFERENCE_ENTRIES);
+        properties.put(JdbcObserver.PROPERTY, List.of(QuarkusApplication.observer()));
         MicroProfileSettings.of(given).defaults().forEach(properties::putIfAbsent);
         given.forEach((key, value) -> {
             Matcher matcher = REGION_PROPERTY.matcher(key);

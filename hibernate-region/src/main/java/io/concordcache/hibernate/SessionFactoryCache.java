@@ -23,6 +23,7 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.jdbc.FactorySubscriber;
 import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.hibernate.jdbc.Subscriber;
@@ -93,6 +94,7 @@ final class SessionFactoryCache implements RegionContext {
     private final UncommittedChanges uncommitted = new UncommittedChanges();
     private final List<JdbcObserver> observers;
     private volatile @Nullable WriteTranslator translator;
+    private final List<ApplicationObserver> applications;
     private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
     private final DatabaseTraits traits;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
@@ -120,8 +122,10 @@ final class SessionFactoryCache implements RegionContext {
             RegionFactory regionFactory,
             SessionFactoryOptions options,
             RegionSettings settings,
-            List<JdbcObserver> observers) {
+            List<JdbcObserver> observers,
+            List<ApplicationObserver> applications) {
         this.observers = observers;
+        this.applications = applications;
         this.regionFactory = regionFactory;
         this.regionPrefix = options.getCacheRegionPrefix();
         this.settings = settings;
@@ -277,6 +281,13 @@ final class SessionFactoryCache implements RegionContext {
             if (NodeRegistry.isConfinedToJvm(store().store())) {
                 subscriptions.add(JdbcObserver.subscribeToAll(subscriber));
             }
+            for (ApplicationObserver application : applications) {
+                subscriptions.add(application.connections().subscribe(subscriber));
+                if (application.admit(subscriber)) {
+                    clearAfterSchemaReset();
+                }
+            }
+            LOG.info("{}", ApplicationObserver.describe(applications));
             checking.start();
         }
     }

@@ -98,6 +98,8 @@ class ArchitectureTest {
             .definedBy(ROOT + ".verify")
             .layer("outbox")
             .definedBy(ROOT + ".outbox")
+            .layer("quarkus")
+            .definedBy(ROOT + ".quarkus")
             .layer("write")
             .definedBy(ROOT + ".write")
             .layer("jdbc")
@@ -118,6 +120,8 @@ class ArchitectureTest {
                     "transaction",
                     "region",
                     "write")
+            .whereLayer("quarkus")
+            .mayOnlyAccessLayers("compat", "config", "jdbc")
             .whereLayer("write")
             .mayOnlyAccessLayers(
                     "compat", "sql", "mapping", "database", "config", "codec", "store", "transaction", "region")

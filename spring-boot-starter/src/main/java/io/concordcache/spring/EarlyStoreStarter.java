@@ -81,6 +81,13 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
         return spare;
     }
 
+    /** The same without waiting for the store. */
+    ConcordCacheManager openingSpareManager(ConcordSettings settings) {
+        ConcordCacheManager spare = ConcordCachingProvider.opening(settings, loader);
+        spares.add(spare);
+        return spare;
+    }
+
     /** Closes the spare managers, and one that was never handed out, as after the failure of another bean. */
     @Override
     public void destroy() {

@@ -1,15 +1,20 @@
 package io.concordcache.spring;
 
 import io.concordcache.hibernate.config.ApplicationProperties;
+import io.concordcache.hibernate.jdbc.ApplicationObserver;
+import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.spring.cache.ReplicaSettings;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -60,6 +65,7 @@ public final class HibernateContexts
     @Override
     public void addDefaults(Map<String, Object> properties) {
         List<ConfigurableApplicationContext> contexts = contextsOf(properties);
+        addObservers(contexts, properties);
         if (contexts.size() != 1 || disablingSwitch(contexts.get(0)) != null) {
             return;
         }
@@ -70,6 +76,25 @@ public final class HibernateContexts
                 && !properties.containsKey(HibernateStoreProperties.FACTORY)
                 && !HibernateStoreProperties.namesStore(properties)) {
             warn("the application has no bean of the type ConcordCacheManager");
+        }
+    }
+
+    /** A factory that hears another context's connections only invalidates more, so it gets the observers of all candidates and their parents. */
+    private static void addObservers(List<ConfigurableApplicationContext> contexts, Map<String, Object> properties) {
+        Set<ApplicationObserver> observers = new LinkedHashSet<>();
+        for (ConfigurableApplicationContext context : contexts) {
+            for (ApplicationContext each = context;
+                    each instanceof ConfigurableApplicationContext level;
+                    each = each.getParent()) {
+                if (level.isActive()
+                        && level.getBeanFactory().getSingleton(DataSourcePostProcessor.BEAN)
+                                instanceof DataSourcePostProcessor sources) {
+                    observers.addAll(sources.observers());
+                }
+            }
+        }
+        if (!observers.isEmpty()) {
+            properties.putIfAbsent(JdbcObserver.PROPERTY, List.copyOf(observers));
         }
     }
 

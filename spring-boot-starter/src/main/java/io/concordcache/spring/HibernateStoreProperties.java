@@ -4,7 +4,10 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.Locale;
 import java.util.Map;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /** The Hibernate properties that put the second-level cache on a store. */
 final class HibernateStoreProperties {
@@ -17,6 +20,13 @@ final class HibernateStoreProperties {
 
     static boolean namesStore(Map<String, Object> properties) {
         return properties.containsKey(STORE_URI) || properties.containsKey(STORE);
+    }
+
+    /** Returns the properties that Spring Boot gives to its session factory. */
+    static Map<String, String> ofJpa(Environment environment) {
+        return Binder.get(environment)
+                .bind("spring.jpa.properties", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of);
     }
 
     /** Adds {@code concord.hibernate.*}, where the session factory has no value of its own. */

@@ -2,17 +2,22 @@ package io.concordcache.spring;
 
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.text.Switches;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /** Reads the starter's two switches. Spring Boot's own conditions would take {@code on}, {@code yes} or a typo for false. */
 final class StarterSwitches {
     private static final String STARTER = "concord.enabled";
     private static final String HIBERNATE = "concord.hibernate.enabled";
+    private static final String JCACHE_SETTINGS = "org.hibernate.cache.jcache.ConfigSettings";
 
     private StarterSwitches() {}
 
@@ -51,6 +56,26 @@ final class StarterSwitches {
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
             boolean isOn = isEnabled(context.getEnvironment());
             return new ConditionOutcome(isOn, STARTER + " is " + isOn);
+        }
+    }
+
+    /** Matches if the properties make Concord a second-level cache: by the switch, by its name, or in place of {@code hibernate-jcache}. */
+    static final class OnHibernateCache extends SpringBootCondition {
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Environment environment = context.getEnvironment();
+            Map<String, Object> jpa = Map.copyOf(HibernateStoreProperties.ofJpa(environment));
+            String factory =
+                    String.valueOf(jpa.get(HibernateStoreProperties.FACTORY)).toLowerCase(Locale.ROOT);
+            boolean mayReplaceJCache = ClassUtils.isPresent(JCACHE_SETTINGS, context.getClassLoader())
+                    && environment instanceof ConfigurableEnvironment all
+                    && new ConcordProperties(all).namesCluster();
+            boolean isOn = enablesHibernate(environment)
+                    || factory.contains("concord")
+                    || HibernateStoreProperties.namesStore(jpa)
+                    || environment.containsProperty("concord.hibernate.uri")
+                    || mayReplaceJCache;
+            return new ConditionOutcome(isOn, "Concord as the second-level cache is " + isOn);
         }
     }
 

@@ -9,6 +9,7 @@ import jakarta.persistence.EntityManagerFactory;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -18,7 +19,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("slow")
 class VerifyRecipeTest {
     @Test
-    void anUpdateByJdbcAndAFindInOneTransactionFailWithAColdCacheAndAWarmOne() {
+    void aTestFailsWithoutAComparisonAndAfterAnUnseenWriteButNotAfterItsOwn() {
         Customers.application()
                 .withPropertyValues(
                         Customers.NO_READ_TIMEOUT,
@@ -46,7 +47,11 @@ class VerifyRecipeTest {
                         assertThat(new Customers(factory).name()).isEqualTo("Ann");
                         assertThat(CacheReport.of(factory).verifiedHits()).isPositive();
                     });
-                    assertThatThrownBy(test::run).hasMessageContainingAll("Wrong cache hit", "has used JDBC");
+                    test.run();
+
+                    new JdbcTemplate((DataSource) AopProxyUtils.getSingletonTarget(database))
+                            .update("update customer set name = 'Cleo'");
+                    assertThatThrownBy(new Customers(factory)::name).hasMessageContaining("Wrong cache hit");
                 });
     }
 }

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.connection.StatementAuthor;
 import io.concordcache.hibernate.compat.jdbc.ConnectionAdvice;
 import io.concordcache.hibernate.compat.jdbc.DriverCall;
 import io.concordcache.hibernate.compat.jdbc.ExecutionListener;
+import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
 import io.concordcache.hibernate.database.DatabaseName;
@@ -19,6 +20,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     private final Audience audience;
     private final Connection target;
     private final ConnectionChecks checks;
+    private @Nullable Boolean isObservedBelow;
 
     /** Both are null until the first statement that matters. */
     private @Nullable DatabaseName database;
@@ -48,10 +50,15 @@ final class ConnectionWrites implements ConnectionAdvice {
     private @Nullable WriteSet collect(
             @Nullable WriteSet earlier, Function<Subscriber, WritePlan> plans, Parameters parameters)
             throws SQLException {
+        if (isObservedBelow()) {
+            return null;
+        }
         WriteSet writes = earlier;
         List<Subscriber> subscribers = audience.subscribers();
         for (int i = 0; i < subscribers.size(); i++) {
-            Subscriber subscriber = subscribers.get(i);
+            Subscriber subscriber = subscribers.get(i) instanceof StartupSubscriber startup
+                    ? startup.of(database())
+                    : subscribers.get(i);
             WritePlan plan = plans.apply(subscriber);
             if (!plan.isEmpty() && subscriber.mayCache(database())) {
                 writes = with(writes, subscriber, plan, parameters);
@@ -73,6 +80,14 @@ final class ConnectionWrites implements ConnectionAdvice {
         WriteSet writes = earlier == null ? new WriteSet() : earlier;
         writes.add(subscriber, plan, parameters);
         return writes;
+    }
+
+    /** Not asked before the first statement, so that a lazy proxy stays lazy. */
+    private boolean isObservedBelow() {
+        if (isObservedBelow == null) {
+            isObservedBelow = ObservedConnections.isObserved(target);
+        }
+        return isObservedBelow;
     }
 
     private DatabaseName database() throws SQLException {
@@ -190,7 +205,7 @@ final class ConnectionWrites implements ConnectionAdvice {
         @Override
         public @Nullable Object execute(@Nullable String sql, Parameters parameters, DriverCall call)
                 throws SQLException {
-            if (sql == null && prepared != null) {
+            if (sql == null && prepared != null && !isObservedBelow()) {
                 ExecutionListener.beforeExecution(prepared, parameters);
             }
             return run(add(null, sql, parameters), call);

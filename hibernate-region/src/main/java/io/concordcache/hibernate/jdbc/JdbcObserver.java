@@ -1,13 +1,13 @@
 package io.concordcache.hibernate.jdbc;
 
 import io.concordcache.hibernate.compat.jdbc.ConnectionProxy;
-import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.ProviderDecorator;
+import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
 
 /** Joins some observed connections with the caches that they must invalidate, usually those of one application context. Thread-safe. */
 public final class JdbcObserver {
-    /** The Hibernate property by which a framework passes the observer of its data sources. */
+    /** The Hibernate property by which a framework passes the observer of its data sources, or a list of {@code ApplicationObserver}s. */
     public static final String PROPERTY = "io.concordcache.jdbc.observer";
 
     /** Observes the data sources that the application has wrapped itself. All session factories subscribe to it. */
@@ -17,7 +17,7 @@ public final class JdbcObserver {
 
     /** Returns a proxy of the connection, unless it is observed already. */
     public Connection observe(Connection connection) {
-        return ObservedConnections.isObserved(connection)
+        return connection instanceof DriverConnections.Observed
                 ? connection
                 : ConnectionProxy.of(connection, new ConnectionWrites(audience, connection));
     }

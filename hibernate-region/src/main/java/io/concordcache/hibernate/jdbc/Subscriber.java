@@ -17,7 +17,8 @@ public interface Subscriber {
     /** The regions that have one prefix in one store. */
     record Scope(CacheStore store, String prefix) {}
 
-    Scope scope();
+    /** Returns its {@link Scope}, or itself if that is unknown. */
+    Object scope();
 
     /** Returns whether it may hold data that a connection to this database writes. */
     boolean mayCache(DatabaseName database);

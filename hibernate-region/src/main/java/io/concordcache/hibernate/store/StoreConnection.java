@@ -144,10 +144,7 @@ public final class StoreConnection implements AutoCloseable {
             return new StoreConnection(given, () -> {}, settings, ofStore, admitted);
         }
         try {
-            ClassLoader loader = StoreConnection.class.getClassLoader();
-            ConcordSettings ofUri = SettingsLoader.ofThisProcess()
-                    .withMicroProfileConfig(MicroProfileSettings.applicationClassLoader())
-                    .load(settings.uri(), loader, null);
+            ConcordSettings ofUri = settingsOfUri(settings);
             SettingsLoader.warnOfUnreadFiles(settings.uri(), MicroProfileSettings.applicationClassLoader(), ofUri);
             // Two session factories may use different databases, so they share a store only if they name it.
             Object owner = settings.hasExplicitUri() || !NodeRegistry.canBePrivate(ofUri.node()) ? null : new Object();
@@ -162,6 +159,20 @@ public final class StoreConnection implements AutoCloseable {
         } catch (ConfigurationException | StartException e) {
             throw new CacheException(RegionSettings.PREFIX + "uri=" + settings.uri() + ": " + e.getMessage(), e);
         }
+    }
+
+    /** As {@link #open}, but returns null instead of starting a store that no other process can reach. */
+    public static @Nullable StoreConnection openIfShared(RegionSettings settings) {
+        return settings.store() == null
+                        && NodeRegistry.canBePrivate(settingsOfUri(settings).node())
+                ? null
+                : open(settings);
+    }
+
+    private static ConcordSettings settingsOfUri(RegionSettings settings) {
+        return SettingsLoader.ofThisProcess()
+                .withMicroProfileConfig(MicroProfileSettings.applicationClassLoader())
+                .load(settings.uri(), StoreConnection.class.getClassLoader(), null);
     }
 
     /** Returns the settings with which the store was opened; the defaults if they are unknown. */

@@ -17,6 +17,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -126,10 +127,17 @@ final class ReplicaSources {
         return isReplica;
     }
 
+    /** The proxy that observes a router neither has its fields nor equals it. */
+    private static @Nullable DataSource withoutProxy(@Nullable DataSource source) {
+        return source != null && AopProxyUtils.getSingletonTarget(source) instanceof DataSource target
+                ? withoutProxy(target)
+                : source;
+    }
+
     private static <T extends DataSource> @Nullable T unwrap(DataSource source, Class<T> type) {
-        DataSource current = source;
+        DataSource current = withoutProxy(source);
         while (!type.isInstance(current) && current instanceof DelegatingDataSource delegating) {
-            current = delegating.getTargetDataSource();
+            current = withoutProxy(delegating.getTargetDataSource());
         }
         if (type.isInstance(current)) {
             return type.cast(current);

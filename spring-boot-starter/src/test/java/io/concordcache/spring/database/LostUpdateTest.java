@@ -32,7 +32,7 @@ class LostUpdateTest {
                             .getCache()
                             .contains(Account.class, 1L);
                 });
-                bank.update(1, 200); // only a hit still returns 100
+                DatabaseServer.execute(url, "update account set balance = 200"); // only a hit still returns 100
 
                 assertThat(bank.read(() -> bank.account(1)).balance).isEqualTo(100);
                 // With open-in-view, Spring does not make the session read-only.

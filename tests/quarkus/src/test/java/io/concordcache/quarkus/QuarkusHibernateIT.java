@@ -85,7 +85,7 @@ class QuarkusHibernateIT {
                 QuarkusProcess b = packaged.run(database, members, "-Dconcord.member=" + addresses.get(1));
                 QuarkusProcess c = packaged.run(database, members, "-Dconcord.member=" + addresses.get(2))) {
             List.of(a, b, c).forEach(QuarkusProcess::awaitStart);
-            for (String write : List.of("merge/tea", "merge/milk", "native/rice")) {
+            for (String write : List.of("merge/tea", "merge/milk", "native/rice", "jdbc/salt", "auto-commit/oil")) {
                 a.call("main/" + write);
                 b.call("archive/" + write + "-old");
                 String name = write.substring(write.indexOf('/') + 1);
@@ -123,7 +123,11 @@ class QuarkusHibernateIT {
             application.awaitStart();
             application.call("main/merge/tea");
             assertCached(application, "main", page("tea"));
-            assertThat(application.log()).doesNotContain("WARN", "ERROR");
+            application.call("main/jdbc/salt");
+            assertCached(application, "main", page("salt"));
+            assertThat(application.log())
+                    .contains("and on the application's data sources")
+                    .doesNotContain("WARN", "ERROR");
         }
     }
 
@@ -174,6 +178,8 @@ class QuarkusHibernateIT {
             assertCached(application, "main", "null " + page("tea"));
             application.call("main/merge/milk");
             assertCached(application, "main", "null " + page("milk"));
+            application.call("main/jdbc/salt");
+            assertCached(application, "main", "null " + page("salt"));
             assertThat(application.log()).doesNotContain("ERROR");
         }
     }

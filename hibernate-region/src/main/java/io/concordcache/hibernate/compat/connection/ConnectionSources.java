@@ -73,6 +73,7 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
     /** Each passes calls to the data sources in its fields. */
     private static final List<String> WRAPPERS = List.of(
             "io.concordcache.hibernate.ConcordDataSource",
+            "io.concordcache.hibernate.compat.jdbc.DataSourceProxy",
             "io.concordcache.hibernate.compat.jdbc.",
             SPRING + "DelegatingDataSource",
             SPRING + "LazyConnectionDataSourceProxy",

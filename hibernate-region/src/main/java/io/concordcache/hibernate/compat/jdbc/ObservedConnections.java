@@ -8,7 +8,10 @@ import java.sql.SQLException;
 public final class ObservedConnections {
     private ObservedConnections() {}
 
-    /** A connection that is observed twice only has its changes locked twice, so any doubt counts as false. */
+    /**
+     * A connection that is observed twice only has its changes locked twice, so any doubt counts as false. Makes a lazy proxy fetch its target, before
+     * which the application may still want to mark it as read-only.
+     */
     public static boolean isObserved(Connection connection) {
         try {
             return connection instanceof DriverConnections.Observed

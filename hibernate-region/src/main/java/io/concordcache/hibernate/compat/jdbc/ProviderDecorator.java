@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat.jdbc;
 
 import io.concordcache.hibernate.compat.reflect.Proxies;
+import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Function;
@@ -44,7 +45,7 @@ public final class ProviderDecorator {
             }
         }
         Object result = BackgroundLoans.proceed(invocation);
-        return result instanceof Connection connection && !ObservedConnections.isObserved(connection)
+        return result instanceof Connection connection && !(connection instanceof DriverConnections.Observed)
                 ? ConnectionProxy.of(connection, advices.apply(connection))
                 : result;
     }

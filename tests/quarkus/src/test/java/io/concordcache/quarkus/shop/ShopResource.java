@@ -1,11 +1,17 @@
 package io.concordcache.quarkus.shop;
 
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Transactional;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 
 /** One product in each of two persistence units. */
@@ -17,6 +23,13 @@ public class ShopResource {
 
     @PersistenceContext(unitName = "archive")
     EntityManager archive;
+
+    @Inject
+    DataSource mainSource;
+
+    @Inject
+    @Named("archive")
+    DataSource archiveSource;
 
     private EntityManager unit(String name) {
         return name.equals("main") ? main : archive;
@@ -38,6 +51,28 @@ public class ShopResource {
                 .createNativeQuery("update Product set name = ?1")
                 .setParameter(1, name)
                 .executeUpdate();
+    }
+
+    @POST
+    @Path("{unit}/jdbc/{name}")
+    public void updateInTransaction(@PathParam("unit") String unit, @PathParam("name") String name)
+            throws SQLException {
+        updateByJdbc(unit, name);
+    }
+
+    private void updateByJdbc(String unit, String name) throws SQLException {
+        try (Connection connection = (unit.equals("main") ? mainSource : archiveSource).getConnection();
+                PreparedStatement update = connection.prepareStatement("update Product set name = ? where id = 1")) {
+            update.setString(1, name);
+            update.executeUpdate();
+        }
+    }
+
+    @POST
+    @Path("{unit}/auto-commit/{name}")
+    @Transactional(Transactional.TxType.NEVER)
+    public void updateInAutoCommit(@PathParam("unit") String unit, @PathParam("name") String name) throws SQLException {
+        updateByJdbc(unit, name);
     }
 
     @POST

@@ -1,0 +1,41 @@
+package io.concordcache.hibernate.compat.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces the connections of a data source, and keeps its pool's interfaces. Thread-safe. */
+public final class DataSourceProxy implements InvocationHandler {
+    private final DataSource target;
+    private final UnaryOperator<Connection> observer;
+
+    private DataSourceProxy(DataSource target, UnaryOperator<Connection> observer) {
+        this.target = target;
+        this.observer = observer;
+    }
+
+    public static DataSource of(DataSource target, UnaryOperator<Connection> observer) {
+        return (DataSource) DriverProxies.of(target, new DataSourceProxy(target, observer));
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        return switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "isWrapperFor" ->
+                ((Class<?>) arguments[0]).isInstance(target) || target.isWrapperFor((Class<?>) arguments[0]);
+            case "unwrap" -> {
+                Class<?> type = (Class<?>) arguments[0];
+                yield type.isInstance(proxy) ? proxy : type.isInstance(target) ? target : target.unwrap(type);
+            }
+            default -> {
+                Object result = DriverProxies.forward(target, method, arguments);
+                yield result instanceof Connection connection ? observer.apply(connection) : result;
+            }
+        };
+    }
+}

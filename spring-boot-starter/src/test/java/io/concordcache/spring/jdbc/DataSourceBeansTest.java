@@ -1,0 +1,197 @@
+package io.concordcache.spring.jdbc;
+
+import static io.concordcache.spring.jdbc.Shop.price;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.stress.Database;
+import io.concordcache.spring.Boot;
+import io.concordcache.spring.contract.StarterWarnings;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.postgresql.PGConnection;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+
+/** Data source beans of each kind are observed, and keep working. */
+@Timeout(120)
+@Tag("each-version")
+@Tag("slow")
+class DataSourceBeansTest {
+    private final String url = Shop.database();
+
+    private ApplicationContextRunner with(DataSource source) {
+        return Shop.application(url).withBean("dataSource", DataSource.class, () -> source);
+    }
+
+    @Test
+    void aPoolKeepsItsClassAndItsMetrics() {
+        try (StarterWarnings log = new StarterWarnings("io.concordcache.hibernate")) {
+            Shop.application(url)
+                    .withConfiguration(Boot.autoConfigurations(
+                            "MetricsAutoConfiguration", "DataSourcePoolMetricsAutoConfiguration"))
+                    .withBean(SimpleMeterRegistry.class)
+                    .run(context -> {
+                        HikariDataSource pool = context.getBean(HikariDataSource.class);
+                        assertThat(pool.unwrap(HikariDataSource.class)).isSameAs(pool);
+                        try (Connection _ = pool.getConnection()) {
+                            assertThat(pool.getHikariPoolMXBean().getActiveConnections())
+                                    .isPositive();
+                            for (String name :
+                                    new String[] {"jdbc.connections.active", "hikaricp.connections.active"}) {
+                                assertThat(context.getBean(MeterRegistry.class)
+                                                .get(name)
+                                                .gauge()
+                                                .value())
+                                        .isPositive();
+                            }
+                        }
+                        new Shop(context).assertSeesJdbcWrites();
+                    });
+            assertThat(log.all()).anyMatch(line -> line.endsWith("and on the application's data sources"));
+        }
+    }
+
+    @Test
+    void dataSourcesAreObservedOnlyIfConcordIsTheCache() {
+        Shop.withoutSwitch(url)
+                .withPropertyValues("spring.jpa.properties.hibernate.cache.use_query_cache=false")
+                .run(context ->
+                        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
+        Shop.withoutSwitch(url)
+                .withPropertyValues("spring.jpa.properties.hibernate.cache.region.factory_class=concord")
+                .run(context -> new Shop(context).assertSeesJdbcWrites());
+    }
+
+    @Test
+    void springsProxiesKeepTheirReadOnlyTarget() {
+        String replica = Shop.database();
+        LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(new DriverManagerDataSource(url));
+        lazy.setReadOnlyDataSource(new DriverManagerDataSource(replica));
+        with(new TransactionAwareDataSourceProxy(lazy))
+                .withPropertyValues("concord.hibernate.database=shop")
+                .run(context -> {
+                    Shop shop = new Shop(context);
+                    shop.assertSeesJdbcWrites();
+                    shop.transactions.setReadOnly(true);
+                    Object ofReplica =
+                            shop.read(entities -> entities.createQuery("select price from Product where id = 1")
+                                    .getSingleResult());
+                    assertThat(ofReplica).isEqualTo(10);
+                });
+    }
+
+    static class Router extends AbstractRoutingDataSource {
+        @Override
+        protected Object determineCurrentLookupKey() {
+            return "primary";
+        }
+    }
+
+    @Test
+    void aRouterIsObservedWithTargetsThatAreNoBeans() {
+        Router router = new Router();
+        router.setTargetDataSources(Map.of("primary", new DriverManagerDataSource(url)));
+        with(router).withPropertyValues("concord.hibernate.database=shop").run(context -> {
+            assertThat(context).hasSingleBean(Router.class);
+            new Shop(context).assertSeesJdbcWrites();
+        });
+    }
+
+    @Configuration
+    static class FinalClass {
+        @Bean
+        JdbcDataSource reports() {
+            return finalClass(Shop.database());
+        }
+
+        @Bean
+        JdbcTemplate reportsTemplate(JdbcDataSource reports) {
+            return new JdbcTemplate(reports);
+        }
+    }
+
+    private static JdbcDataSource finalClass(String url) {
+        JdbcDataSource source = new JdbcDataSource();
+        source.setURL(url);
+        source.setUser("sa");
+        return source;
+    }
+
+    @Test
+    void aFinalClassIsObservedUnlessItIsTheDeclaredType() {
+        JdbcDataSource original = finalClass(url);
+        try (StarterWarnings log = new StarterWarnings()) {
+            Shop.application(url)
+                    .withBean("dataSource", DataSource.class, () -> original, bean -> bean.setPrimary(true))
+                    .withUserConfiguration(FinalClass.class)
+                    .run(context -> {
+                        Shop shop = new Shop(context);
+                        shop.assertSeesJdbcWrites();
+                        assertThat(shop.source.unwrap(JdbcDataSource.class)).isSameAs(original);
+                        assertThat(shop.source.unwrap(DataSource.class)).isSameAs(shop.source);
+                        assertThat(AopUtils.isAopProxy(context.getBean(JdbcDataSource.class)))
+                                .isFalse();
+                    });
+            assertThat(log.messages()).singleElement().asString().contains("bean 'reports'");
+        }
+    }
+
+    @Test
+    void anUnrelatedDatabaseInvalidatesNothingAndKeepsItsOnlyConnection() {
+        Shop.application(url)
+                .withBean(
+                        "dataSource",
+                        DataSource.class,
+                        () -> new DriverManagerDataSource(url),
+                        bean -> bean.setPrimary(true))
+                .withBean(
+                        "other",
+                        SingleConnectionDataSource.class,
+                        () -> new SingleConnectionDataSource(Shop.database(), false))
+                .run(context -> {
+                    Shop shop = new Shop(context);
+                    shop.awaitHit(price(1), 10);
+                    JdbcTemplate other = new JdbcTemplate(context.getBean("other", DataSource.class));
+                    other.update(Shop.RAISE);
+                    other.execute("drop table product cascade");
+                    assertThat(shop.hits(price(1), 10)).isTrue();
+                });
+    }
+
+    @Test
+    @Tag("system")
+    void copyWorksAndIsSeen() throws IOException {
+        String postgresql = SharedServers.take(Database.POSTGRESQL).createDatabase();
+        Shop.fill(postgresql);
+        Shop.application(postgresql).run(context -> {
+            Shop shop = new Shop(context);
+            shop.awaitHit(entities -> entities.find(Product.class, 1L).tags.size(), 1);
+            try (Connection connection = shop.source.getConnection()) {
+                connection
+                        .unwrap(PGConnection.class)
+                        .getCopyAPI()
+                        .copyIn("copy product_tags from stdin", new StringReader("1\tnew\n"));
+            }
+            shop.awaitHit(entities -> entities.find(Product.class, 1L).tags.size(), 2);
+        });
+    }
+}
