@@ -14,6 +14,7 @@ import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
+import io.concordcache.hibernate.verify.WriteBackCheck;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
@@ -82,6 +83,11 @@ public final class ConcordIntegrator implements Integrator {
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());
         events.appendListeners(EventType.FLUSH_ENTITY, new PlannedWriteListener());
+        WriteBackCheck writeBacks = regions.cacheOf(sessionFactory).writeBackGuard();
+        if (writeBacks != null) {
+            events.prependListeners(EventType.PRE_LOAD, writeBacks);
+            events.appendListeners(EventType.FLUSH_ENTITY, writeBacks);
+        }
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);
         if (hasNaturalIds) {

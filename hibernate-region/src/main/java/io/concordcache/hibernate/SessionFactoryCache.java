@@ -40,6 +40,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.Suspensions;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
@@ -55,6 +56,7 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.transaction.UncommittedChanges;
 import io.concordcache.hibernate.verify.HitVerifier;
 import io.concordcache.hibernate.verify.StatementTracker;
+import io.concordcache.hibernate.verify.WriteBackCheck;
 import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.node.NodeRegistry;
@@ -100,6 +102,8 @@ final class SessionFactoryCache implements RegionContext {
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator;
     private final @Nullable HitVerifier verifier;
+    private final @Nullable WriteBackCheck writeBackCheck;
+    private final Suspensions suspensions = new Suspensions(System::nanoTime);
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
@@ -151,6 +155,7 @@ final class SessionFactoryCache implements RegionContext {
                         () -> ThreadLocalRandom.current().nextDouble())
                 : null;
         StatementListener locking = new StatementInvalidator(this, () -> translator);
+        writeBackCheck = settings.verify().isSoleWriter() ? null : new WriteBackCheck(this);
         invalidator = verifier == null ? locking : new StatementTracker(locking, verifier);
     }
 
@@ -344,6 +349,16 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public @Nullable HitSampler sampler() {
         return verifier;
+    }
+
+    @Override
+    public @Nullable WriteBackCheck writeBackGuard() {
+        return writeBackCheck;
+    }
+
+    @Override
+    public Suspensions suspensions() {
+        return suspensions;
     }
 
     @Override

@@ -28,6 +28,11 @@ public final class Databases {
         return factory.getStatistics().getPrepareStatementCount() - before;
     }
 
+    /** Returns whether a statement compares hits with their rows before they are written. */
+    public static boolean isWriteBackCheck(String sql) {
+        return sql.startsWith("select c0.");
+    }
+
     public SessionFactory open(Map<String, ?> settings, Class<?>... entities) {
         return open(
                 new StandardServiceRegistryBuilder().applySettings(ReadTimeoutExtension.settings()),
@@ -51,6 +56,10 @@ public final class Databases {
                 .applySetting("hibernate.cache.use_query_cache", "true")
                 .applySetting("hibernate.cache.use_second_level_cache", "true")
                 .applySetting("hibernate.generate_statistics", "true");
+        if (settings.containsKey("hibernate.cache.concord.store")
+                || "concord".equals(settings.get("hibernate.cache.region.factory_class"))) {
+            registry.applySetting(VerifiedHits.SETTING, "off"); // the default samples by time, so counts would vary
+        }
         settings.forEach(registry::applySetting);
         return new MetadataSources(registry.build())
                 .addAnnotatedClasses(entities)

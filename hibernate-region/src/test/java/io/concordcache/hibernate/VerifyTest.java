@@ -412,10 +412,12 @@ class VerifyTest {
                 .isEqualTo("own oil");
     }
 
+    /** Writes in the session's transaction, but through the driver's connection, which the cache does not observe. */
     private static Function<Session, ?> afterJdbc(String sql, Function<Session, ?> read) {
         return session -> {
             session.doWork(connection -> {
-                try (Statement statement = connection.createStatement()) {
+                try (Statement statement =
+                        connection.getMetaData().getConnection().createStatement()) {
                     statement.execute(sql);
                 }
             });

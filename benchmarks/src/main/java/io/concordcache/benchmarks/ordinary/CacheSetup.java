@@ -28,6 +28,9 @@ enum CacheSetup {
 
     private static final String FACTORY = "hibernate.cache.region.factory_class";
 
+    /** By default it samples hits by time, so that the counts would vary. */
+    private static final String VERIFY = "hibernate.cache.concord.verify";
+
     final String title;
 
     CacheSetup(String title) {
@@ -45,7 +48,7 @@ enum CacheSetup {
                                 "false",
                                 "hibernate.cache.use_query_cache",
                                 "false"));
-            case SINGLE_NODE -> run(database, Map.of(FACTORY, "concord"));
+            case SINGLE_NODE -> run(database, Map.of(FACTORY, "concord", VERIFY, "off"));
             case CLIENT -> runClient(database);
             case EHCACHE, EHCACHE_AUTO_EVICT, EHCACHE_MANUAL ->
                 run(
@@ -94,6 +97,8 @@ enum CacheSetup {
                             "concord",
                             "hibernate.cache.concord.uri",
                             "concord://" + address,
+                            VERIFY,
+                            "off",
                             "hibernate.cache.concord.read-timeout",
                             "off"));
         }

@@ -2,6 +2,8 @@ package io.concordcache.benchmarks.ordinary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,9 +31,30 @@ abstract class OrdinaryContract {
         assertThat(comparison.wrongAnswers(CacheSetup.EHCACHE_MANUAL, writePercent))
                 .isEmpty();
         assertThat(comparison.wrongAnswers(concord, writePercent)).isEmpty();
-        assertThat(run.statements())
+        long checks = run.mix().stream()
+                .flatMap(each -> each.statements().stream())
+                .filter(OrdinaryContract::isCheck)
+                .count();
+        assertThat(run.statements() - checks)
                 .as("Concord ran %s%nEhcache ran %s", run.statementCounts(), ehcache.statementCounts())
                 .isLessThanOrEqualTo(ehcache.statements() * 5 / 4);
+    }
+
+    /** Ehcache has no such statement, and writes stale hits back. */
+    private static boolean isCheck(String sql) {
+        return sql.startsWith("select c0.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SINGLE_NODE, 1", "SINGLE_NODE, 5", "CLIENT, 1", "CLIENT, 5"})
+    void aRequestThatChecksItsHitsRunsNoMoreSqlThanWithoutACache(CacheSetup concord, int writePercent) {
+        List<Response> cached = comparison.run(concord, writePercent).mix();
+        List<Response> uncached = comparison.run(CacheSetup.NONE, writePercent).mix();
+        assertThat(IntStream.range(0, cached.size())
+                        .filter(i -> cached.get(i).statements().stream().anyMatch(OrdinaryContract::isCheck)))
+                .isNotEmpty()
+                .allSatisfy(i -> assertThat(cached.get(i).statements())
+                        .hasSizeLessThanOrEqualTo(uncached.get(i).statements().size()));
     }
 
     @ParameterizedTest

@@ -24,6 +24,7 @@ final class Database {
                 // end::settings[]
                 .applySetting("hibernate.cache.concord.read-timeout", "off") // keeps the SQL counts repeatable
                 .applySetting("hibernate.cache.concord.await-unlock", "true") // so does this, across JVMs
+                .applySetting("hibernate.cache.concord.verify", "off") // and this
                 .applySetting("hibernate.connection.url", url)
                 .applySetting("hibernate.hbm2ddl.auto", "update")
                 .applySetting("hibernate.generate_statistics", "true")

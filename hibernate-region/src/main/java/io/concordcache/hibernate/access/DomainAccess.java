@@ -135,6 +135,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!region.allowsHits()) {
             return MissReason.BYPASSED_OUTBOX_LEASE;
         }
+        if (context().suspensions().covers(role)) {
+            return MissReason.CLEARED_WRONG_HIT;
+        }
         if (isBypassedBy(session, entity)) {
             return transaction.isRootTenant() || readsOtherValues(session, entity)
                     ? MissReason.BYPASSED_SESSION
@@ -267,7 +270,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public final boolean sample(SharedSessionContractImplementor session, RegionKey key) {
-        return sampler != null && sampler.isDue() && sampler.sample(session, hitOf(key), role, key);
+        return sampler != null && sampler.isDue(counters) && sampler.sample(session, hitOf(key), role, key);
     }
 
     private HitSampler.Hit hitOf(RegionKey key) {
@@ -340,7 +343,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
-        if (((RegionKey) key).losesData()) {
+        if (((RegionKey) key).losesData() || context().suspensions().covers(role)) {
             return false;
         }
         if (!isCacheable(key)) {
@@ -390,7 +393,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     @Override
-    public final SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
+    public SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
         lock(session, key);
         return SoftLockPlaceholder.OF_TRANSACTION;
     }

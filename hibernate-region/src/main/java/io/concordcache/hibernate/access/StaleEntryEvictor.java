@@ -78,7 +78,8 @@ public final class StaleEntryEvictor {
         TransactionSync.of(session).locks().evictChanged();
     }
 
-    private void evict(EntityPersister entity, Object id) {
+    /** Evicts an entity and its {@linkplain #evictParts parts}, and waits a bounded time. */
+    public void evict(EntityPersister entity, Object id) {
         evictParts(entity, id, session.getTenantIdentifier());
         EntityDataAccess access = entity.getCacheAccessStrategy();
         if (access != null

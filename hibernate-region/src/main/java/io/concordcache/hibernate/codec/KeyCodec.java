@@ -121,6 +121,11 @@ public final class KeyCodec {
         return Bytes.wrap(String.valueOf(space).getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the key that dates the last wrong hit of a role or a table. No other key begins with its first byte. */
+    public static Bytes ofNotice(String reader) {
+        return Bytes.wrap(("!" + reader).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Returns the key of a query and its parameters. */
     public Bytes ofQuery(Object key, String namespace, SharedSessionContractImplementor session) {
         EncodingWriter out = new EncodingWriter(256);

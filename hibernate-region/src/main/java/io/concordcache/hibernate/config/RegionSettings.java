@@ -23,6 +23,7 @@ import static io.concordcache.hibernate.config.SettingNames.QUERY_EXCLUDED_TABLE
 import static io.concordcache.hibernate.config.SettingNames.READ_TIMEOUT;
 import static io.concordcache.hibernate.config.SettingNames.REPLICA_LAG;
 import static io.concordcache.hibernate.config.SettingNames.ROW_LEVEL_SECURITY;
+import static io.concordcache.hibernate.config.SettingNames.SOLE_WRITER;
 import static io.concordcache.hibernate.config.SettingNames.SQL_CHANGES;
 import static io.concordcache.hibernate.config.SettingNames.SQL_CHANGES_TABLES;
 import static io.concordcache.hibernate.config.SettingNames.STANDING_LOCKS;
@@ -83,7 +84,7 @@ import org.jspecify.annotations.Nullable;
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param leaseMode whether hits need a lease in the database, which commits through the outbox wait for; off by default
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
- * @param verify the comparison of hits with the database; off by default
+ * @param verify the comparison of hits with the database
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
@@ -201,9 +202,7 @@ public record RegionSettings(
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseOutboxLease(ours),
                 parseSqlChanges(ours),
-                new VerifySettings(
-                        parse(ours, VERIFY, 0.0, VerifySettings::parseShare, "off, or a share such as 0.1% or 100%"),
-                        parseEnum(ours, ON_WRONG_HIT, VerifySettings.Reaction.LOG)),
+                parseVerify(ours),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
                 parse(ours, DATABASE, "", String::strip, "a name"),
                 new DatabaseSettings(
@@ -289,6 +288,22 @@ public record RegionSettings(
     /** Returns false if this node, or others that it expects, may commit with neither a soft lock nor the outbox lease. */
     public boolean allCommitsLockOrLease() {
         return leaseMode == LeaseMode.ALL || (leaseMode == LeaseMode.OFF && onUnavailable == LockFailurePolicy.FAIL);
+    }
+
+    private static VerifySettings parseVerify(Map<String, Object> ours) {
+        boolean isPaced = parse(ours, VERIFY, "auto", String::strip, "text").equalsIgnoreCase("auto");
+        return new VerifySettings(
+                isPaced
+                        ? 0
+                        : parse(
+                                ours,
+                                VERIFY,
+                                0.0,
+                                VerifySettings::parseShare,
+                                "auto, off, or a share such as 0.1% or 100%"),
+                isPaced,
+                parseEnum(ours, ON_WRONG_HIT, VerifySettings.Reaction.LOG),
+                parse(ours, SOLE_WRITER, false, Switches::parse, "true or false"));
     }
 
     private static SqlChangeSettings parseSqlChanges(Map<String, Object> ours) {

@@ -19,6 +19,7 @@ public final class SettingNames {
     static final String MAX_STALENESS = "max-staleness";
     static final String VERIFY = "verify";
     static final String ON_WRONG_HIT = "on-wrong-hit";
+    static final String SOLE_WRITER = "sole-writer";
     static final String NAMESPACE = "namespace";
     static final String DATABASE = "database";
     static final String ISOLATION = "isolation";
@@ -51,6 +52,7 @@ public final class SettingNames {
             MAX_STALENESS,
             VERIFY,
             ON_WRONG_HIT,
+            SOLE_WRITER,
             NAMESPACE,
             DATABASE,
             ISOLATION,

@@ -5,10 +5,12 @@ import io.concordcache.raft.text.Switches;
 /**
  * The comparison of hits with the database.
  *
- * @param share the share of hits that read the database instead, from 0 (the default) to 1
+ * @param share the share of hits that read the database instead, from 0 to 1
+ * @param isPaced whether every thousandth hit of a role does, but at most one each second, in place of a share; true by default
  * @param onWrongHit what follows a difference, besides its eviction and count
+ * @param isSoleWriter whether no other program writes the database, so that hits need no check before they are written back; false by default
  */
-public record VerifySettings(double share, Reaction onWrongHit) {
+public record VerifySettings(double share, boolean isPaced, Reaction onWrongHit, boolean isSoleWriter) {
     /** The values of {@code on-wrong-hit}. */
     public enum Reaction {
         LOG,
@@ -28,7 +30,7 @@ public record VerifySettings(double share, Reaction onWrongHit) {
     }
 
     public boolean isEnabled() {
-        return share > 0;
+        return isPaced || share > 0;
     }
 
     /** Returns whether no answer may come from the cache. */

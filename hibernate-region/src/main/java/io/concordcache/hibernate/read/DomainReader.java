@@ -209,6 +209,16 @@ public final class DomainReader {
         walk.finish();
     }
 
+    /** Returns whether a hit may be followed by a select before it is written back, which it must then have saved. */
+    private static boolean mayCostACheck(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        EntityPersister entity = key.entity();
+        return entity != null
+                && entity.isMutable()
+                && role.region().context().writeBackGuard() != null
+                && session.isTransactionInProgress()
+                && !session.isDefaultReadOnly();
+    }
+
     /** Prefetches what the value refers to, and returns null if a hit costs no more statements than a miss. */
     private static @Nullable MissReason checkCost(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
@@ -230,7 +240,7 @@ public final class DomainReader {
         }
         EntityPersister entity = key.entity();
         boolean isWorthServing = walk.isFree()
-                || (statements <= 1 && new PendingLoads(session, key).isAlone())
+                || (statements <= 1 && !mayCostACheck(role, session, key) && new PendingLoads(session, key).isAlone())
                 || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
         return isWorthServing ? null : walk.missReason(MissReason.BYPASSED_COST);
     }

@@ -11,8 +11,8 @@ public interface HitSampler {
     /** The place of an entry that was hit. */
     record Hit(SampledRegion region, RoleCounters counters, Bytes key, long tag) {}
 
-    /** Returns whether to pass the next hit to one of the methods that sample. */
-    boolean isDue();
+    /** Returns whether to pass the next hit of a role to one of the methods that sample. */
+    boolean isDue(RoleCounters counters);
 
     /** Returns true if the hit must be answered as a miss. */
     boolean sample(SharedSessionContractImplementor session, Hit hit, Role role, RegionKey key);

@@ -124,7 +124,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             }
             return null;
         }
-        if (sampler != null && query != null && sampler.isDue()) {
+        if (sampler != null && query != null && sampler.isDue(lookups)) {
             if (!isUpToDate(result, query, session)) {
                 lookups.miss(query.staleReason());
                 return null;
@@ -138,6 +138,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query == null) {
             lookups.hit(isLocal);
         } else {
+            query.setServedResultTime(QueryCacheInternals.timestamp(result));
             query.setOnEnd(() -> lookups.hit(isLocal)); // unless Hibernate finds the result stale, and replaces it
         }
         return result;

@@ -48,6 +48,12 @@ public interface RegionContext {
     @Nullable
     HitSampler sampler();
 
+    /** Returns null if no other program writes. */
+    @Nullable
+    WriteBackGuard writeBackGuard();
+
+    Suspensions suspensions();
+
     /** Returns whether all hits are verified. */
     default boolean isTrial() {
         return settings().verify().isTrial();

@@ -142,6 +142,10 @@ public final class RoleCounters {
         return Collections.unmodifiableMap(byLabel);
     }
 
+    public long hits() {
+        return localHits() + remoteHits();
+    }
+
     long localHits() {
         return localHits.sum();
     }
@@ -158,6 +162,6 @@ public final class RoleCounters {
         unreportedAbsences = 0;
         Map<String, Long> byLabel = new HashMap<>();
         misses.forEach((reason, count) -> byLabel.put(reason.label(), count));
-        return new RoleUse(cacheName, role, localHits() + remoteHits(), byLabel, verifiedHits, wrongHits);
+        return new RoleUse(cacheName, role, hits(), byLabel, verifiedHits, wrongHits);
     }
 }

@@ -63,6 +63,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (!allowsHits()) {
             return unknown(transaction, MissReason.BYPASSED_OUTBOX_LEASE);
         }
+        if (context().suspensions().covers(key)) {
+            return unknown(transaction, MissReason.CLEARED_WRONG_HIT);
+        }
         if (transaction.pending().coverSpace(this, space) || isUncommitted(space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }

@@ -17,7 +17,8 @@ public enum ClearCause {
     PLAIN_SQL,
     EVICTION,
     DATABASE_CHECK,
-    OUTAGE;
+    OUTAGE,
+    WRONG_HIT;
 
     /** Returns the reason for the misses that follow. */
     public MissReason missReason() {
@@ -35,6 +36,7 @@ public enum ClearCause {
             case EVICTION -> MissReason.CLEARED_EVICTION;
             case DATABASE_CHECK -> MissReason.CLEARED;
             case OUTAGE -> MissReason.CLEARED_OUTAGE;
+            case WRONG_HIT -> MissReason.CLEARED_WRONG_HIT;
         };
     }
 

@@ -90,6 +90,11 @@ public final class LoadOrigin {
         }
     }
 
+    /** Returns whether the running query has reached the database. */
+    public boolean hasSentQuery() {
+        return running != null && running.preparedStatements > 0;
+    }
+
     public void onCursorOpened(@Nullable SelectShape shape) {
         boolean isTrusted = shape != null && shape.alteredEntities().isEmpty();
         cursors = isTrusted && cursors != Cursors.SOME_UNTRUSTED ? Cursors.ALL_TRUSTED : Cursors.SOME_UNTRUSTED;

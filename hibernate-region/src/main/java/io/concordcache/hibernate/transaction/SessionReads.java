@@ -36,6 +36,7 @@ public final class SessionReads {
         private final @Nullable Limit limit;
         private @Nullable Map<RegionHandle, Budget> budgets;
         private @Nullable Object refusedResult;
+        private @Nullable Long servedResultTime;
         private int loads;
         private final long timestamp;
         private @Nullable Runnable onEnd;
@@ -93,6 +94,15 @@ public final class SessionReads {
 
         public void setRefusedResult(Object result) {
             refusedResult = result;
+        }
+
+        /** Returns the timestamp of the cached result that Hibernate got, or null. It may have rejected the result as stale. */
+        public @Nullable Long servedResultTime() {
+            return servedResultTime;
+        }
+
+        public void setServedResultTime(long time) {
+            servedResultTime = time;
         }
 
         /** See {@link UnlockWaits#queryTimestamp}. */
@@ -169,6 +179,9 @@ public final class SessionReads {
     /** The hits that wait for their comparison with the database. Their state belongs to the verifier. */
     public interface Samples {}
 
+    /** The entities from the cache that must be checked before they are written. Their state belongs to that check. */
+    public interface Hits {}
+
     private final SharedSessionContractImplementor session;
     private final LoadQueue queue;
     private final Supplier<SessionConnection> connection;
@@ -192,6 +205,7 @@ public final class SessionReads {
     private @Nullable Object persisted;
     private @Nullable Find find;
     private @Nullable Samples samples;
+    private @Nullable Hits hits;
     private @Nullable CollectionOwners owners;
     private @Nullable Load load;
     private @Nullable DeferredLoads deferredLoads;
@@ -399,6 +413,14 @@ public final class SessionReads {
             samples = first.get();
         }
         return samples;
+    }
+
+    public @Nullable Hits hits() {
+        return hits;
+    }
+
+    public void setHits(Hits first) {
+        hits = first;
     }
 
     public CollectionOwners owners() {

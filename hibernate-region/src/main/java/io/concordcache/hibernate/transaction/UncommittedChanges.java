@@ -43,6 +43,12 @@ public final class UncommittedChanges {
                                 || (each.getKey().hasInserts(role) && mayBeIn(session, each.getValue())));
     }
 
+    /** Returns whether the session's own transaction may have changed an entry or a query space. */
+    public boolean mayBeOwn(SharedSessionContractImplementor session, RoleHandle role, Bytes key) {
+        return open.entrySet().stream()
+                .anyMatch(each -> each.getKey().covers(role, key) && mayBeIn(session, each.getValue()));
+    }
+
     private static boolean mayBeIn(SharedSessionContractImplementor session, Predicate<Connection> transaction) {
         return !ConnectionObserver.isConnected(session)
                 || transaction.test(DriverConnections.of(ConnectionObserver.connectionOf(session)));

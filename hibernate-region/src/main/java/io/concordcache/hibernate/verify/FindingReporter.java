@@ -6,6 +6,7 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.raft.access.RateLimitedLogger;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ final class FindingReporter {
     private static final int MAX_POSTPONED = 100;
 
     private final RegionContext context;
+    private final Quarantine quarantine;
     private final Semaphore postponed = new Semaphore(MAX_POSTPONED);
 
     /** One for each role, so that a busy one does not hide the others. */
@@ -24,6 +26,7 @@ final class FindingReporter {
 
     FindingReporter(RegionContext context) {
         this.context = context;
+        quarantine = new Quarantine(context);
     }
 
     /** Returns whether a difference may be a change by plain SQL that the next poll applies. */
@@ -63,7 +66,12 @@ final class FindingReporter {
     }
 
     /** Returns the message. */
-    private static String evict(Sample sample, Finding finding) {
+    private String evict(Sample sample, Finding finding) {
+        if (!context.isTrial()) { // a trial serves no hits, and must count all wrong ones
+            Set<?> readers = sample.subject().readers();
+            quarantine.suspend(readers);
+            context.store().runLater(() -> quarantine.clear(readers));
+        }
         sample.evict();
         sample.hit().counters().verifiedHit();
         sample.hit().counters().wrongHit();

@@ -12,6 +12,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.region.UnverifiedReason;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -19,8 +20,10 @@ import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
 import io.concordcache.raft.core.value.Entry;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
@@ -41,10 +44,14 @@ import org.slf4j.LoggerFactory;
 public final class HitVerifier implements HitSampler {
     private static final Logger LOG = LoggerFactory.getLogger(HitVerifier.class);
 
+    /** The share of hits that ask their role's pace, so that threads do not contend for it. */
+    private static final double PACED_SHARE = 1.0 / 64;
+
     private final RegionContext context;
     private final VerifySettings settings;
     private final DoubleSupplier random;
     private final FindingReporter reporter;
+    private final Map<RoleCounters, SamplingPace> paces = new ConcurrentHashMap<>();
 
     /**
      * Creates a verifier, which does not use the context yet.
@@ -59,8 +66,13 @@ public final class HitVerifier implements HitSampler {
     }
 
     @Override
-    public boolean isDue() {
-        return random.getAsDouble() < settings.share();
+    public boolean isDue(RoleCounters counters) {
+        if (!settings.isPaced()) {
+            return random.getAsDouble() < settings.share();
+        }
+        return random.getAsDouble() < PACED_SHARE
+                && paces.computeIfAbsent(counters, _ -> new SamplingPace(System.nanoTime()))
+                        .take(counters.hits(), System.nanoTime());
     }
 
     @Override

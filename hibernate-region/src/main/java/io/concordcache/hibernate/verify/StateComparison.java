@@ -113,7 +113,8 @@ final class StateComparison {
                 .toList();
     }
 
-    private Match compareState(Type type, @Nullable Object cached, @Nullable Object loaded) {
+    /** Compares the disassembled state of one attribute. */
+    Match compareState(Type type, @Nullable Object cached, @Nullable Object loaded) {
         if (type.isCollectionType()
                 || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(cached)
                 || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(loaded)

@@ -47,12 +47,28 @@ final class Values {
                     ? Match.ofAll(some.length, i -> compare(some[i], others[i]))
                     : Match.DIFFERENT;
         }
+        if (cached instanceof double[] some && loaded instanceof double[] others && some.length == others.length) {
+            return Match.ofAll(some.length, i -> compare(some[i], others[i]));
+        }
         if (Objects.deepEquals(normalize(cached), normalize(loaded))) {
             return Match.SAME;
+        }
+        if (isWidened(cached, loaded) || isWidened(loaded, cached)) {
+            return Match.UNKNOWN;
         }
         return isWellKnown(cached) && (cached.getClass() == loaded.getClass() || cached instanceof Enum)
                 ? Match.DIFFERENT
                 : Match.UNKNOWN;
+    }
+
+    /** PostgreSQL's driver widens a float from its decimal digits at first, and from its bits once a statement has run several times. */
+    private static boolean isWidened(Object fromBits, Object fromDigits) {
+        return (fromBits instanceof Double || fromBits instanceof BigDecimal)
+                && fromBits instanceof Number bits
+                && fromDigits instanceof Number digits
+                && bits.doubleValue() != digits.doubleValue()
+                && bits.doubleValue() == (double) bits.floatValue()
+                && digits.doubleValue() == Double.parseDouble(Float.toString(bits.floatValue()));
     }
 
     /** The same for values that the database may spell or round in several ways, such as keys and aggregates. */

@@ -45,7 +45,7 @@ final class Application implements AutoCloseable {
     }
 
     private String inspect(String sql) {
-        if (sql.startsWith("select")) {
+        if (sql.startsWith("select") && !Databases.isWriteBackCheck(sql)) {
             selects.add(sql);
         }
         interruptions.keySet().stream()
@@ -84,7 +84,7 @@ final class Application implements AutoCloseable {
                 .toList());
     }
 
-    /** Includes those that Concord issues. */
+    /** Includes those that Concord issues to find keys, but not the checks before writing back, which hits have paid for. */
     List<String> selectsOf(Runnable work) {
         selects.clear();
         work.run();

@@ -11,12 +11,16 @@ import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
 import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
 import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.UserComponentType;
+import org.hibernate.type.descriptor.jdbc.JdbcType;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about the mapping for which Hibernate has no stable SPI. */
@@ -53,6 +57,25 @@ public final class ModelInternals {
 
     public static boolean isBasic(ModelPart part) {
         return part instanceof BasicAttributeMapping;
+    }
+
+    public static boolean isUserType(CompositeType type) {
+        return type instanceof UserComponentType;
+    }
+
+    /** Returns false if Hibernate may wrap a column of this type in a function when it selects it. */
+    public static boolean isSelectedPlainly(JdbcType type) {
+        return Stream.of(type.getClass().getMethods())
+                .filter(method -> method.getName().equals("wrapTopLevelSelectionExpression"))
+                .allMatch(method -> method.getDeclaringClass() == JdbcType.class);
+    }
+
+    /** Returns the SQL that reads a column of a table with an alias. The placeholder for that differs between versions. */
+    public static String readExpression(SelectableMapping column, String alias) {
+        String custom = column.getCustomReadExpression();
+        return custom == null
+                ? alias + "." + column.getSelectionExpression()
+                : custom.replace("$PlaceHolder$", alias).replace("{@}", alias);
     }
 
     public static boolean isToOne(@Nullable ModelPart part) {

@@ -55,6 +55,8 @@ public enum MissReason {
     CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes outside Hibernate."),
     /** The outage is over by then. */
     CLEARED_OUTAGE,
+    /** Also counts the suspension that follows. The warning in the log has the advice. */
+    CLEARED_WRONG_HIT,
 
     BYPASSED_INVALIDATE_ONLY(
             "This instance only invalidates. Switch invalidate-only off once all instances use Concord with the same mapping."),

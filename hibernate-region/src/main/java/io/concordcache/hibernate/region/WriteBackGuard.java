@@ -1,0 +1,20 @@
+package io.concordcache.hibernate.region;
+
+import io.concordcache.hibernate.codec.RegionKey;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+
+/** Follows the hits of entities, so that no session writes a stale one back. Is called on the session's thread. */
+public interface WriteBackGuard {
+    /** Receives a hit. */
+    void onHit(SharedSessionContractImplementor session, RegionKey key, Object value);
+
+    /** Follows a load from the database, which replaces any earlier hit. */
+    void onLoad(SharedSessionContractImplementor session, RegionKey key);
+
+    /**
+     * Precedes the lock that Hibernate takes for a write, a refresh or a pessimistic lock. May run a select.
+     *
+     * @throws org.hibernate.StaleObjectStateException if a stateless session is about to write a stale hit
+     */
+    void beforeLock(SharedSessionContractImplementor session, RegionKey key);
+}

@@ -1,0 +1,116 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Stamp;
+import io.concordcache.raft.store.StoreException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import org.hibernate.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Acts on the evidence that another program writes what a reader caches. A reader is a role or a query space.
+ *
+ * <p>A clear looks like the application's own write to the transactions that hold other stale hits. So a <i>notice</i> precedes it: an empty entry
+ * outside the reader's keys, whose version is the time of the evidence. Thread-safe.
+ */
+final class Quarantine {
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+    private static final Expiry NOTICE_EXPIRY = Expiry.after(Duration.ofDays(1).toMillis());
+
+    /** A notice also covers the hits until its clear. */
+    private static final long CLEAR_MILLIS = 2_000;
+
+    private final RegionContext context;
+
+    Quarantine(RegionContext context) {
+        this.context = context;
+    }
+
+    /** Stops this node's hits for a while. */
+    void suspend(Collection<?> readers) {
+        for (Object reader : readers) {
+            Duration period = context.suspensions().begin(reader);
+            if (period != null) {
+                LOG.warn(
+                        "The database contradicted the cache, so this node reads {} from the database for {} s. If another program writes there, set sql-changes (see docs/verify.md)",
+                        reader instanceof Role role ? role.label() : "the queries on " + reader,
+                        period.toSeconds());
+            }
+        }
+    }
+
+    /** Posts the notices, and removes the readers' entries on all nodes. Waits for the store. */
+    void clear(Collection<?> readers) {
+        post(readers);
+        for (Object reader : readers) {
+            if (reader instanceof Role role) {
+                RoleHandle handle = context.handleOf(role);
+                // By its prefix even if it is alone in the region, so that the notice stays.
+                RoleHandle keys = new RoleHandle(handle.region(), handle.name(), handle.prefix(), false);
+                context.store().clear(Set.of(keys), ClearCause.WRONG_HIT);
+            } else if (timestamps() instanceof TimestampsRegionImpl region) {
+                try {
+                    region.invalidate(KeyCodec.ofQuerySpace(reader));
+                } catch (CacheException | StoreException _) {
+                    context.store().clearLater(Set.of(RoleHandle.ofRegion(region)));
+                }
+            }
+        }
+    }
+
+    /** Posts the notices. Waits for the store. */
+    void post(Collection<?> readers) {
+        for (Object reader : readers) {
+            RegionHandle region = regionOf(reader);
+            if (region == null) {
+                continue;
+            }
+            Mutation notice = new Mutation.Put(Bytes.EMPTY, NOTICE_EXPIRY);
+            try {
+                context.store().execute(region, id -> new Command.Write(id, keyOf(reader), Condition.ANY, notice));
+            } catch (CacheException | StoreException e) {
+                LOG.debug("The other nodes were not told of a wrong hit in region {}", region.getName(), e);
+            }
+        }
+    }
+
+    /** Returns whether any node has found a wrong hit of the reader since a timestamp. */
+    boolean hasEvidenceSince(Object reader, long since) {
+        Entry notice = regionOf(reader) instanceof BaseRegion region ? region.entry(keyOf(reader)) : null;
+        return notice != null && Stamp.millis(notice.version()) + CLEAR_MILLIS >= Stamp.millis(since);
+    }
+
+    /** Returns null without a query cache. */
+    @Nullable
+    TimestampsRegionImpl timestamps() {
+        return context.sessionFactory().getCache().getTimestampsCache().getRegion()
+                        instanceof TimestampsRegionImpl region
+                ? region
+                : null;
+    }
+
+    private @Nullable RegionHandle regionOf(Object reader) {
+        return reader instanceof Role role ? context.handleOf(role).region() : timestamps();
+    }
+
+    private static Bytes keyOf(Object reader) {
+        return KeyCodec.ofNotice(reader instanceof Role role ? role.label() : reader.toString());
+    }
+}

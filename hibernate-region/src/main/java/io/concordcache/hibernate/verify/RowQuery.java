@@ -1,0 +1,227 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.JdbcMapping;
+import org.hibernate.metamodel.mapping.SelectableMapping;
+import org.hibernate.type.descriptor.ValueBinder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One plain select of entities by their identifiers, in a session's transaction. Several tables are joined to a list of their numbers, so that each
+ * row of the result holds one row of one table.
+ */
+final class RowQuery {
+    private static final int MAX_TABLES = 30;
+    private static final int MAX_COLUMNS = 900;
+    private static final int MAX_KEYS = 10_000;
+
+    /** For a database that limits a list or the parameters, and for a disjunction of composite keys. */
+    private static final int FEW_KEYS = 500;
+
+    private static final Object UNREADABLE = new Object();
+
+    /** The rows of one entity instance. */
+    static final class Result {
+        private final List<@Nullable Object> key = new ArrayList<>();
+        private final Map<SelectableMapping, @Nullable Object> values = new IdentityHashMap<>();
+        private boolean isAmbiguous;
+
+        /** Returns null unless the identifier has found one row. The columns of a missing row in a further table are null. */
+        @Nullable
+        Function<SelectableMapping, @Nullable Object> values() {
+            return values.isEmpty() || isAmbiguous ? null : this::valueOf;
+        }
+
+        private @Nullable Object valueOf(SelectableMapping column) {
+            Object value = values.get(column);
+            if (UNREADABLE.equals(value)) {
+                throw new IllegalStateException("the mapping cannot read " + column.getSelectionExpression());
+            }
+            return value;
+        }
+    }
+
+    private record Part(StoredEntity.Table table, List<JdbcMapping> keyTypes, Map<Object, Result> rows) {}
+
+    private final SharedSessionContractImplementor session;
+    private final Dialect dialect;
+    private final Map<StoredEntity, List<Part>> entities = new LinkedHashMap<>();
+    private final List<Part> parts = new ArrayList<>();
+    private int columnCount;
+    private int keyCount;
+    private boolean hasCompositeKey;
+
+    RowQuery(SharedSessionContractImplementor session) {
+        this.session = session;
+        dialect = session.getJdbcServices().getDialect();
+    }
+
+    /** Returns what {@link #execute} will fill, or null if the statement has no room for the entity, which must have tables. */
+    @Nullable
+    Result add(StoredEntity entity, Object id) {
+        Result result = new Result();
+        List<JdbcMapping> keyTypes = new ArrayList<>();
+        entity.persister()
+                .getIdentifierMapping()
+                .breakDownJdbcValues(
+                        id,
+                        (_, value, column) -> {
+                            result.key.add(value);
+                            keyTypes.add(column.getJdbcMapping());
+                        },
+                        session);
+        List<Part> own = entities.get(entity);
+        int keys = entity.tables().size() * keyTypes.size();
+        int columns = own != null
+                ? 0
+                : keys
+                        + entity.tables().stream()
+                                .mapToInt(each -> each.columns().size())
+                                .sum();
+        if (!parts.isEmpty()
+                && (keyCount + keys > maxKeys(hasCompositeKey || keyTypes.size() > 1)
+                        || columnCount + columns > MAX_COLUMNS
+                        || (own == null && parts.size() + entity.tables().size() > MAX_TABLES))) {
+            return null;
+        }
+        if (own == null) {
+            own = entity.tables().stream()
+                    .map(table -> new Part(table, keyTypes, new HashMap<>()))
+                    .toList();
+            entities.put(entity, own);
+            parts.addAll(own);
+        }
+        keyCount += keys;
+        columnCount += columns;
+        hasCompositeKey |= keyTypes.size() > 1;
+        own.forEach(part -> part.rows.put(normalize(result.key), result));
+        return result;
+    }
+
+    private int maxKeys(boolean isComposite) {
+        int parameters = dialect.getParameterCountLimit();
+        boolean isLimited = dialect.getInExpressionCountLimit() > 0 || (parameters > 0 && parameters < MAX_KEYS);
+        return isComposite || isLimited ? FEW_KEYS : MAX_KEYS;
+    }
+
+    private static Object normalize(List<@Nullable Object> key) {
+        return key.stream()
+                .<@Nullable Object>map(
+                        each -> each instanceof String text ? text.stripTrailing() : Values.normalize(each))
+                .toList();
+    }
+
+    /** Runs the statement, unless it is empty. */
+    void execute() {
+        if (parts.isEmpty()) {
+            return;
+        }
+        String sql = sql();
+        JdbcCoordinator jdbc = session.getJdbcCoordinator();
+        PreparedStatement statement = jdbc.getStatementPreparer().prepareQueryStatement(sql, false, null);
+        try {
+            bind(statement);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    read(rows);
+                }
+            }
+        } catch (SQLException e) {
+            throw session.getJdbcServices()
+                    .getSqlExceptionHelper()
+                    .convert(e, "cannot compare cached entities with their rows before writing them", sql);
+        } finally {
+            jdbc.getLogicalConnection().getResourceRegistry().release(statement);
+            jdbc.afterStatementExecution();
+        }
+    }
+
+    private String sql() {
+        StringJoiner select = new StringJoiner(",", "select ", " from ");
+        for (int i = 0; i < parts.size(); i++) {
+            String alias = "c" + i;
+            parts.get(i).table.key().forEach(column -> select.add(alias + "." + column));
+            parts.get(i).table.columns().forEach(column -> select.add(ModelInternals.readExpression(column, alias)));
+        }
+        if (parts.size() == 1) {
+            return select + parts.getFirst().table.name() + " c0 where " + condition(parts.getFirst(), "c0");
+        }
+        StringBuilder sql = new StringBuilder(select.toString())
+                .append(IntStream.range(0, parts.size())
+                        .mapToObj(i -> "select " + i + " as n" + dialect.getFromDualForSelectOnly())
+                        .collect(Collectors.joining(" union all ", "(", ") p")));
+        for (int i = 0; i < parts.size(); i++) {
+            Part part = parts.get(i);
+            sql.append(
+                    " left join " + part.table.name() + " c" + i + " on p.n=" + i + " and " + condition(part, "c" + i));
+        }
+        return sql.toString();
+    }
+
+    private static String condition(Part part, String alias) {
+        List<String> key = part.table.key();
+        int count = part.rows.size();
+        if (key.size() == 1 && count > 1) {
+            return alias + "." + key.getFirst() + " in (" + String.join(",", Collections.nCopies(count, "?")) + ")";
+        }
+        String one = key.stream().map(column -> alias + "." + column + "=?").collect(Collectors.joining(" and "));
+        return count == 1 ? one : "(" + String.join(" or ", Collections.nCopies(count, one)) + ")";
+    }
+
+    @SuppressWarnings("unchecked") // the identifier's mapping has produced the values
+    private void bind(PreparedStatement statement) throws SQLException {
+        int position = 1;
+        for (Part part : parts) {
+            for (Result row : part.rows.values()) {
+                for (int i = 0; i < row.key.size(); i++) {
+                    ((ValueBinder<@Nullable Object>) part.keyTypes.get(i).getJdbcValueBinder())
+                            .bind(statement, row.key.get(i), position++, session);
+                }
+            }
+        }
+    }
+
+    private void read(ResultSet rows) {
+        int position = 1;
+        for (Part part : parts) {
+            List<@Nullable Object> key = new ArrayList<>();
+            for (JdbcMapping type : part.keyTypes) {
+                key.add(extract(rows, position++, type));
+            }
+            Result result = key.stream().allMatch(Objects::isNull) ? null : part.rows.get(normalize(key));
+            for (SelectableMapping column : part.table.columns()) {
+                if (result != null) {
+                    result.isAmbiguous |= result.values.containsKey(column); // as in a table with history
+                    result.values.put(column, extract(rows, position, column.getJdbcMapping()));
+                }
+                position++;
+            }
+        }
+    }
+
+    private @Nullable Object extract(ResultSet rows, int position, JdbcMapping type) {
+        try {
+            return type.getJdbcValueExtractor().extract(rows, position, session);
+        } catch (SQLException | RuntimeException _) {
+            return UNREADABLE;
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.concordcache.hibernate.verify;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.SelectableMapping;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/** A part of an entity's disassembled state, and the columns that store it. It reads them as a load would, so that rounding and padding do not differ. */
+sealed interface StoredPart {
+    /** The JDBC values of an entity's columns. Asking for one that cannot be read throws. */
+    record Row(
+            SharedSessionContractImplementor session,
+            StateComparison comparison,
+            Function<SelectableMapping, @Nullable Object> values) {
+        private boolean isNull(SelectableMapping column) {
+            return values.apply(column) == null;
+        }
+
+        private @Nullable Object domainValue(SelectableMapping column) {
+            return column.getJdbcMapping().convertToDomainValue(values.apply(column));
+        }
+
+        private @Nullable Object disassemble(Type type, @Nullable Object value) {
+            return value == null ? null : type.disassemble(value, session, null);
+        }
+    }
+
+    Stream<SelectableMapping> columns();
+
+    /** May throw whatever the application's types throw. */
+    Match compare(@Nullable Object state, Row row);
+
+    /** What cannot be compared, or is never written back. */
+    record Ignored() implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return Stream.empty();
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            return Match.SAME;
+        }
+    }
+
+    /** A basic value, or an embeddable in one column. */
+    record Value(Type type, SelectableMapping column) implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return Stream.of(column);
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            if (state == null && row.isNull(column)) {
+                return Match.SAME;
+            }
+            Object value = row.domainValue(column);
+            if (value != null
+                    && type.isComponentType()
+                    && !type.getReturnedClass().isInstance(value)) {
+                return Match.UNKNOWN;
+            }
+            Match match = row.comparison.compareState(type, state, row.disassemble(type, value));
+            if (match != Match.DIFFERENT || value == null) {
+                return match;
+            }
+            // The state may be that of a copy, which a converter has made.
+            return row.comparison.compareState(
+                    type, state, row.disassemble(type, type.deepCopy(value, row.session.getFactory())));
+        }
+    }
+
+    /** An embeddable with a column for each attribute. */
+    record Embedded(List<StoredPart> parts) implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return parts.stream().flatMap(StoredPart::columns);
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            return (state == null ? new Object[parts.size()] : state) instanceof Object[] values
+                            && values.length == parts.size()
+                    ? Match.ofAll(values.length, i -> parts.get(i).compare(values[i], row))
+                    : Match.UNKNOWN;
+        }
+    }
+
+    /** A composite user type, which has its own form of state. */
+    record Composite(CompositeType type, List<SelectableMapping> parts) implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return parts.stream();
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            boolean isEmpty = parts.stream().allMatch(row::isNull);
+            if (state == null || isEmpty) {
+                return Match.of(state == null && isEmpty);
+            }
+            Object served = type.assemble((Serializable) state, row.session, null);
+            Object[] cached = type.getPropertyValues(served, row.session);
+            Object[] loaded = type.getPropertyValues(
+                    type.replacePropertyValues(
+                            type.deepCopy(served, row.session.getFactory()),
+                            parts.stream()
+                                    .<@Nullable Object>map(row::domainValue)
+                                    .toArray(),
+                            row.session),
+                    row.session);
+            Type[] types = type.getSubtypes();
+            return Match.ofAll(
+                    types.length,
+                    i -> row.comparison.compareState(
+                            types[i], row.disassemble(types[i], cached[i]), row.disassemble(types[i], loaded[i])));
+        }
+    }
+
+    /**
+     * A foreign key to an identifier.
+     *
+     * @param keyTypes one for each column
+     * @param mayHideTarget whether a null may stand for a reference to a row that exists
+     */
+    record Reference(EntityPersister target, List<Type> keyTypes, List<SelectableMapping> key, boolean mayHideTarget)
+            implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return key.stream();
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            if (key.stream().anyMatch(row::isNull)) {
+                return state == null
+                        ? Match.SAME
+                        : key.stream().allMatch(row::isNull) ? Match.DIFFERENT : Match.UNKNOWN;
+            }
+            @Nullable Object[] parts = new Object[key.size()];
+            for (int i = 0; i < parts.length; i++) {
+                parts[i] = row.disassemble(keyTypes.get(i), row.domainValue(key.get(i)));
+            }
+            Type idType = target.getIdentifierType();
+            Object id = idType.isComponentType() ? parts : parts[0];
+            if (state != null) {
+                return Values.compareLoosely(state, id);
+            }
+            // A join also loads a dangling reference as null.
+            return !mayHideTarget
+                            && target.getDatabaseSnapshot(
+                                            idType.assemble((Serializable) id, row.session, null), row.session)
+                                    != null
+                    ? Match.DIFFERENT
+                    : Match.UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.WriteBackGuard;
+import io.concordcache.hibernate.transaction.LoadOrigin;
+import io.concordcache.hibernate.transaction.SessionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.verify.SessionHits.FromEntry;
+import io.concordcache.hibernate.verify.SessionHits.FromResult;
+import io.concordcache.hibernate.verify.SessionHits.Hit;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.FlushEntityEvent;
+import org.hibernate.event.spi.FlushEntityEventListener;
+import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.event.spi.PreLoadEvent;
+import org.hibernate.event.spi.PreLoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes which entities a session has from the cache, and has them compared with their rows before it writes one (ADR 60). That happens in the dirty check,
+ * because the flush's own locks would then remove the entries. Thread-safe.
+ */
+public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListener, FlushEntityEventListener {
+    private final RegionContext context;
+    private final Quarantine quarantine;
+    private final Map<String, StoredEntity> entities = new ConcurrentHashMap<>();
+
+    /** Creates a check, which does not use the context yet. */
+    public WriteBackCheck(RegionContext context) {
+        this.context = context;
+        quarantine = new Quarantine(context);
+    }
+
+    @Override
+    public void onHit(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        EntityPersister entity = Objects.requireNonNull(key.entity());
+        if (!entity.isMutable()) {
+            return;
+        }
+        SessionHits hits = SessionHits.of(session);
+        EntityKey id = session.generateEntityKey(key.id(), entity);
+        Hit earlier = hits.get(id);
+        // An instance also asks for its lazy attributes.
+        if (earlier == null
+                || !earlier.isAssembled
+                || !session.getPersistenceContextInternal().containsEntity(id)) {
+            hits.add(new Hit(id, new FromEntry(key, value), context.store().now()));
+        }
+    }
+
+    @Override
+    public void onLoad(SharedSessionContractImplementor session, RegionKey key) {
+        SessionHits hits = SessionHits.find(session);
+        if (hits != null) {
+            hits.remove(idOf(session, key));
+        }
+    }
+
+    /** Must precede the application's listeners, which may change the state. */
+    @Override
+    public void onPreLoad(PreLoadEvent event) {
+        EventSource session = event.getSession();
+        EntityPersister entity = event.getPersister();
+        SessionReads reads = TransactionSync.of(session).reads();
+        LoadOrigin origin = TransactionSync.of(session).origin();
+        SessionReads.Query query = reads.query();
+        Long resultTime = query == null || origin.hasSentQuery() ? null : query.servedResultTime();
+        SessionHits hits = resultTime == null ? SessionHits.find(session) : SessionHits.of(session);
+        if (hits == null || entity == null || !entity.isMutable()) {
+            return;
+        }
+        EntityKey id = session.generateEntityKey(event.getId(), entity);
+        Hit hit = hits.get(id);
+        if (hit != null && !hit.isAssembled && (resultTime == null || reads.load() != null)) {
+            hit.isAssembled = true;
+            if (reads.loadType() == LoadEventListener.GET) {
+                hits.onSavedSelect();
+            }
+        } else if (resultTime != null
+                && !session.isDefaultReadOnly()
+                && origin.trustsEntity(entity.getRootEntityName(), null)) {
+            Hit copy = new Hit(
+                    id,
+                    new FromResult(entity, copy(entity, event.getState()), resultTime),
+                    context.store().now());
+            copy.isAssembled = true;
+            hits.add(copy);
+        } else if (hit != null) {
+            hits.remove(id);
+        }
+    }
+
+    /** Leaves out the values that the application could edit although Hibernate does not copy them. */
+    private @Nullable Object[] copy(EntityPersister entity, @Nullable Object[] attributes) {
+        StoredEntity stored = storedEntity(entity.getEntityName());
+        Type[] types = entity.getPropertyTypes();
+        @Nullable Object[] copies = attributes.clone();
+        for (int i = 0; i < copies.length; i++) {
+            Object value = copies[i];
+            if (value == null
+                    || !stored.compares(i)
+                    || types[i].isAssociationType()
+                    || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)) {
+                continue;
+            }
+            if (types[i].isMutable() || types[i].isComponentType()) {
+                copies[i] = types[i].deepCopy(value, entity.getFactory());
+            } else if (!(value instanceof Record || Values.isWellKnown(value))) {
+                copies[i] = LazyPropertyInitializer.UNFETCHED_PROPERTY;
+            }
+        }
+        return copies;
+    }
+
+    /** Must follow Hibernate's dirty check. */
+    @Override
+    public void onFlushEntity(FlushEntityEvent event) {
+        EntityEntry entry = event.getEntityEntry();
+        boolean isWritten =
+                event.hasDirtyProperties() || event.hasDirtyCollection() || entry.getStatus() == Status.DELETED;
+        SessionHits hits = isWritten && entry.isExistsInDatabase() ? SessionHits.find(event.getSession()) : null;
+        Hit hit = hits == null ? null : hits.get(entry.getEntityKey());
+        if (hit != null && hit.isAssembled) {
+            check(event.getSession(), hit);
+            requireFresh(hit);
+        }
+    }
+
+    @Override
+    public void beforeLock(SharedSessionContractImplementor session, RegionKey key) {
+        SessionHits hits = SessionHits.find(session);
+        Hit hit = hits == null ? null : hits.get(idOf(session, key));
+        if (hit == null) {
+            return;
+        }
+        if (!(session instanceof EventSource)) {
+            check(session, hit);
+            requireFresh(hit);
+        } else if (hit.isAssembled && Callers.isLockUpgrade()) {
+            check(session, hit); // afterwards, the lock would pass for the transaction's own change
+        }
+    }
+
+    private void check(SharedSessionContractImplementor session, Hit hit) {
+        if (hit.difference != null) {
+            return;
+        }
+        SessionHits hits = SessionHits.of(session);
+        HitCheck check = new HitCheck(context, quarantine, this::storedEntity, session);
+        if (isCheckable(hit) && check.canCheck(hit)) {
+            check.run(hits.nextCheck(
+                    hit, other -> mayBeWritten(session, other) && isCheckable(other) && check.canCheck(other)));
+        } else {
+            hits.remove(hit.id);
+        }
+    }
+
+    /** A custom loader may compute the state. */
+    private boolean isCheckable(Hit hit) {
+        return hit.source instanceof FromResult
+                || context.mapping()
+                                .loaderSql(new Role(
+                                        Role.Kind.ENTITY, hit.id.getPersister().getRootEntityName()))
+                        == null;
+    }
+
+    private static boolean mayBeWritten(SharedSessionContractImplementor session, Hit hit) {
+        if (!(session instanceof EventSource)) {
+            return true;
+        }
+        PersistenceContext managed = session.getPersistenceContextInternal();
+        Object instance = hit.isAssembled ? managed.getEntity(hit.id) : null;
+        EntityEntry entry = instance == null ? null : managed.getEntry(instance);
+        return entry != null && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.DELETED);
+    }
+
+    private static void requireFresh(Hit hit) {
+        String difference = hit.difference;
+        if (difference != null) {
+            throw new StaleHitException(hit.id.getPersister().getEntityName(), hit.id.getIdentifier(), difference);
+        }
+    }
+
+    private StoredEntity storedEntity(String name) {
+        return entities.computeIfAbsent(
+                name,
+                _ -> new StoredEntity(
+                        context.sessionFactory().getMappingMetamodel().getEntityDescriptor(name),
+                        context.mapping().entity(name).layout()));
+    }
+
+    private static EntityKey idOf(SharedSessionContractImplementor session, RegionKey key) {
+        return session.generateEntityKey(key.id(), Objects.requireNonNull(key.entity()));
+    }
+}
