@@ -2,6 +2,7 @@ package io.concordcache.examples;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.jcache.ConcordConfiguration;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ import javax.cache.Caching;
 import javax.cache.integration.CacheLoader;
 import javax.cache.management.CacheStatisticsMXBean;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
-import java.io.Console;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;

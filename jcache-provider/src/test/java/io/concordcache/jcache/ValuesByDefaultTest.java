@@ -20,7 +20,6 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.URI;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -298,7 +297,8 @@ class ValuesByDefaultTest {
         links.put("a", new Link(URI.create("http://anna@127.0.0.1:81/x?y#z").toURL(), Pattern.compile("a+b"), since));
         Link read = links.get("a");
         assertThat(read.url.toExternalForm()).isEqualTo("http://anna@127.0.0.1:81/x?y#z");
-        assertThat(read.url).isEqualTo(URI.create("http://anna@127.0.0.1:81/x?y#z").toURL());
+        assertThat(read.url)
+                .isEqualTo(URI.create("http://anna@127.0.0.1:81/x?y#z").toURL());
         assertThat(read.pattern.matcher("aab").matches()).isTrue();
         assertThat(read.since).isEqualTo(since);
     }

@@ -3,9 +3,6 @@ package io.concordcache.libraries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCachingProvider;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.cache.configuration.MutableConfiguration;
@@ -25,7 +22,9 @@ class UnsafeAccessIT {
 
     private static Program start(String access) throws Exception {
         return Program.run(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--sun-misc-unsafe-memory-access=" + access),
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--sun-misc-unsafe-memory-access=" + access),
                 SingleNode.class);
     }
 

@@ -65,7 +65,10 @@ final class EncryptedKey {
             throw wrongPassword(e);
         } catch (NoSuchAlgorithmException e) {
             throw unknown(String.valueOf(e.getMessage()), e);
-        } catch (InvalidKeySpecException | InvalidKeyException | InvalidAlgorithmParameterException | IllegalBlockSizeException e) {
+        } catch (InvalidKeySpecException
+                | InvalidKeyException
+                | InvalidAlgorithmParameterException
+                | IllegalBlockSizeException e) {
             throw new GeneralSecurityException("holds a corrupt private key", e);
         }
     }
