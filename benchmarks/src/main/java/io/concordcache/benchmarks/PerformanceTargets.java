@@ -281,6 +281,6 @@ final class PerformanceTargets {
     private Optional<Results.Heap> heap(Predicate<SystemUnderTest> which, long entries) {
         return results.heaps().stream()
                 .filter(heap -> heap.entries() == entries && which.test(heap.candidate()))
-                .min(Comparator.comparing(Results.Heap::bytesPerEntry));
+                .min(Comparator.comparingDouble(Results.Heap::bytesPerEntry));
     }
 }

@@ -66,19 +66,15 @@ public final class Cluster {
     }
 
     private static String answer(CacheManager manager, Cache<String, String> cache, String[] words) {
-        switch (words[0]) {
+        return switch (words[0]) {
             case "put" -> {
                 cache.put(words[1], words[2]);
-                return "ok";
+                yield "ok";
             }
-            case "get" -> {
-                return String.valueOf(cache.get(words[1]));
-            }
-            default -> {
-                return String.valueOf(
-                        manager.unwrap(ClusterAdmin.class).status().leader());
-            }
-        }
+            case "get" -> String.valueOf(cache.get(words[1]));
+            default ->
+                String.valueOf(manager.unwrap(ClusterAdmin.class).status().leader());
+        };
     }
 
     // Parent process

@@ -50,21 +50,19 @@ public final class Flags {
 
     private String answer(String command) {
         String[] words = command.split(" ", 2);
-        switch (words[0]) {
+        return switch (words[0]) {
             case "release" -> {
                 release(words[1]);
-                return "ok";
+                yield "ok";
             }
             case "load" -> {
                 long end = System.nanoTime()
                         + Duration.ofSeconds(Long.parseLong(words[1])).toNanos();
-                return Timings.measure(1, () -> checkout("anna") != null && System.nanoTime() < end)
+                yield Timings.measure(1, () -> checkout("anna") != null && System.nanoTime() < end)
                         .line();
             }
-            default -> {
-                return checkout(words[1]);
-            }
-        }
+            default -> checkout(words[1]);
+        };
     }
 
     /** Returns whether every instance saw each change on its next flag evaluation. */

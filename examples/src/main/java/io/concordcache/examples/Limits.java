@@ -95,7 +95,7 @@ public final class Limits {
         private Timings refused(String customer) {
             int[] left = {REFUSED};
             return Timings.measure(1, () -> {
-                boolean unused = limits.isAllowed(customer);
+                boolean _ = limits.isAllowed(customer);
                 return left[0]-- > 0;
             });
         }

@@ -169,15 +169,15 @@ final class ReplayMember {
      */
     private void run(URI uri) throws IOException {
         ScheduledExecutorService progress = Executors.newSingleThreadScheduledExecutor();
-        var unused = progress.scheduleWithFixedDelay(
+        var _ = progress.scheduleWithFixedDelay(
                 () -> say(AT + requests.get()), 0, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
         ExecutorService worker = Executors.newSingleThreadExecutor();
         CompletableFuture<Running> running = CompletableFuture.supplyAsync(() -> start(uri), worker);
-        var unusedToo = running.whenComplete((up, failure) -> say(failure == null ? UP : FAILED + " " + failure));
+        var _ = running.whenComplete((up, failure) -> say(failure == null ? UP : FAILED + " " + failure));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String command = line;
-            var unusedAnswer = running.thenAcceptAsync(up -> answer(command, up), worker);
+            var _ = running.thenAcceptAsync(up -> answer(command, up), worker);
         }
     }
 

@@ -66,7 +66,7 @@ public final class Shards {
                 Timings calls = timings.join();
 
                 long found = 0;
-                for (Cache.Entry<Integer, Long> unused : stock) {
+                for (Cache.Entry<Integer, Long> _ : stock) {
                     found++;
                 }
                 out.printf("%ncalls          %,d%n", calls.nanos().getTotalCount());

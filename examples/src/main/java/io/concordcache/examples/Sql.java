@@ -76,7 +76,7 @@ public final class Sql {
                 CacheManager server = Caching.getCachingProvider()
                         .getCacheManager(
                                 URI.create("concord:local?durability=memory&member=m1&members=" + member), null)) {
-            var unused = server.unwrap(ConcordCacheManager.class).clusterCacheNames(); // waits until the member serves
+            var _ = server.unwrap(ConcordCacheManager.class).clusterCacheNames(); // waits until the member serves
             statement.setQueryTimeout(60);
             statement.execute("create schema " + schema);
             Sql example = new Sql(out, statement);

@@ -73,7 +73,7 @@ final class ClientFault {
     /** @param absence returns the beginning of the note for the report */
     private Injected withWarmNearCache(Supplier<String> absence) {
         nodes.ask(writer, write(0, 1));
-        var unused = readAll();
+        var _ = readAll();
         long hitsBefore = readAll();
         long lapsed = number("lapsed-leases");
 

@@ -177,7 +177,7 @@ final class FaultRun {
         ScheduledExecutorService looking = Executors.newSingleThreadScheduledExecutor();
         try {
             start();
-            var unused = looking.scheduleWithFixedDelay(this::recordLeader, 0, 1, TimeUnit.SECONDS);
+            var _ = looking.scheduleWithFixedDelay(this::recordLeader, 0, 1, TimeUnit.SECONDS);
             inject();
             end();
         } catch (FaultInjector.ViolationException e) {

@@ -117,7 +117,7 @@ final class HibernateApplications implements AutoCloseable {
                 nodes.members().stream().map(nodes::member).map(Member::address).collect(Collectors.joining(","));
         URI store = URI.create("concord://" + members + "?operation-timeout=" + TIMEOUT);
         for (int i = 1; i <= count(); i++) {
-            var unused = start(
+            var _ = start(
                     "h" + i,
                     nodes.otherHosts().get(i),
                     Stress.application(store, databaseHost(), notes(i), seed + 100L * i));
@@ -145,7 +145,7 @@ final class HibernateApplications implements AutoCloseable {
         try {
             ends.process.getOutputStream().close();
             if (!ends.process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                var unused = ends.process.toHandle().destroyForcibly();
+                var _ = ends.process.toHandle().destroyForcibly();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

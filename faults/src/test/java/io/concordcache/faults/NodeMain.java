@@ -166,7 +166,7 @@ final class NodeMain {
         }
         NodeMain node = new NodeMain(arguments, manager);
         ScheduledExecutorService listener = Executors.newSingleThreadScheduledExecutor();
-        var unused = listener.scheduleWithFixedDelay(node::noteListeners, 500, 500, TimeUnit.MILLISECONDS);
+        var _ = listener.scheduleWithFixedDelay(node::noteListeners, 500, 500, TimeUnit.MILLISECONDS);
         Child.answer(node::answer);
         manager.close();
         System.exit(0);
@@ -330,7 +330,7 @@ final class NodeMain {
 
     /** Performs a linearizable read; the cache need not exist. */
     private String probe() {
-        var unused = store.cache("probe");
+        var _ = store.cache("probe");
         if (shards != null) {
             shards.probe();
         }
@@ -347,7 +347,7 @@ final class NodeMain {
         ConcordCache<String, String> cache = (ConcordCache<String, String>) caches.jcache("late-load");
         String removed = arguments.session + "k" + singles.incrementAndGet();
         String untouched = removed + "u";
-        var unused = cache.get(removed, key -> {
+        var _ = cache.get(removed, key -> {
             cache.remove(key);
             return "stale";
         });
@@ -363,7 +363,7 @@ final class NodeMain {
         long cache = caches.id("fill");
         Bytes value = Worker.bytes("x".repeat(size));
         for (int i = 0; i < count; i++) {
-            var unused = store.execute(new Command.Write(
+            var _ = store.execute(new Command.Write(
                     cache, Worker.bytes("key" + i % 4), Condition.ANY, new Mutation.Put(value, Expiry.ETERNAL)));
         }
         return "ok";
@@ -371,7 +371,7 @@ final class NodeMain {
 
     /** Writes this many values in one log entry. */
     private String burst(int count, int size) {
-        var unused = putAll(unwatched("burst"), 0, count, size);
+        var _ = putAll(unwatched("burst"), 0, count, size);
         return "ok";
     }
 
@@ -379,7 +379,7 @@ final class NodeMain {
     private String grow(String cache, int count, int size) {
         long id = unwatched(cache);
         for (int from = 0; from < count; from += GROWN_AT_ONCE) {
-            var unused = putAll(id, from, GROWN_AT_ONCE, size);
+            var _ = putAll(id, from, GROWN_AT_ONCE, size);
         }
         return "ok";
     }
@@ -405,7 +405,7 @@ final class NodeMain {
     private String alter(String name, long days) {
         ExpiryRule rule =
                 new ExpiryRule(Expiry.after(TimeUnit.DAYS.toMillis(days)), Expiry.UNCHANGED, Expiry.UNCHANGED);
-        var unused = Definitions.change(
+        var _ = Definitions.change(
                 store,
                 name,
                 now -> new CacheDefinition(name, rule, now.maxEntries(), now.maxBytes(), now.attributes()),
@@ -417,7 +417,7 @@ final class NodeMain {
         caches.forget(name); // first: if this node is unavailable, another one destroys the cache
         CacheInfo info = store.cache(name);
         if (info != null) {
-            var unused = Definitions.destroy(store, info);
+            var _ = Definitions.destroy(store, info);
         }
         return "ok";
     }

@@ -55,7 +55,7 @@ final class ShardCommands {
         this.moves = new MoveRecorder(movesFile);
         if (store instanceof MemberStore member) {
             ShardConnector connector = ShardClients.connectorOf(MemberSettings.memory());
-            var unused = ShardCoordinator.start(
+            var _ = ShardCoordinator.start(
                     moves.observe(member), member::leadingShardState, shard -> moves.observe(connector.connect(shard)));
         }
     }
@@ -109,12 +109,12 @@ final class ShardCommands {
 
     private String create() {
         for (String name : List.of(STORE_CACHE, JCACHE_CACHE)) {
-            var unused = store.execute(
+            var _ = store.execute(
                     new ControlCommand.CreateCache(CacheDefinition.named(name).withPartitioned(true)));
         }
         long id = cacheId();
         for (int from = 0; from < BALLAST_ENTRIES; from += BATCH) {
-            var unused = store.executeAll(new Command.Batch(
+            var _ = store.executeAll(new Command.Batch(
                     id,
                     ballastKeys(from, BATCH).stream()
                             .map(key -> new Command.Write(
@@ -127,7 +127,7 @@ final class ShardCommands {
     /** On a client, performs a linearizable read on every shard that owns slots. */
     void probe() {
         if (store instanceof RoutingStore) {
-            var unused = store.getAll(cacheId(), ballastKeys(0, PROBED_KEYS), ReadLevel.LINEARIZABLE);
+            var _ = store.getAll(cacheId(), ballastKeys(0, PROBED_KEYS), ReadLevel.LINEARIZABLE);
         }
     }
 

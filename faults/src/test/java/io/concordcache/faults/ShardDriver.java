@@ -194,8 +194,7 @@ final class ShardDriver {
     private boolean awaitStep(String step) {
         CompletableFuture<String> first = new CompletableFuture<>();
         for (String id : nodes.shards().get(0)) {
-            var unused =
-                    nodes.begin(id, "await-step " + step + " " + STEP_MILLIS).thenAccept(first::complete);
+            var _ = nodes.begin(id, "await-step " + step + " " + STEP_MILLIS).thenAccept(first::complete);
         }
         return Child.await(first, TimeUnit.MILLISECONDS.toSeconds(STEP_MILLIS) + 1)
                 .equals("ok");

@@ -587,7 +587,7 @@ final class Worker implements Runnable {
         }
         long cache = cache(key);
         Op clear = Op.begun(session, Op.Kind.CLEAR, Op.ALL, System.nanoTime()).with("call", key.generation());
-        var unused = write(List.of(clear), () -> place.store().execute(new Command.Clear(cache)), key);
+        var _ = write(List.of(clear), () -> place.store().execute(new Command.Clear(cache)), key);
         journal.done(List.of(clear.ended(System.nanoTime(), Op.Outcome.OK)));
     }
 

@@ -260,7 +260,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     public DomainDataRegion buildDomainDataRegion(
             DomainDataRegionConfig regionConfig, DomainDataRegionBuildingContext buildingContext) {
         SessionFactoryCache cache = cacheOf(buildingContext.getSessionFactory());
-        var unused = cache.requireIntegration();
+        var _ = cache.requireIntegration();
         return cache.register(new DomainDataRegionImpl(cache, regionConfig));
     }
 
@@ -281,7 +281,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                 new SessionFactoryObserver() { // integrators run after this call
                     @Override
                     public void sessionFactoryCreated(SessionFactory created) {
-                        var unused = cache.requireIntegration();
+                        var _ = cache.requireIntegration();
                     }
                 });
         return cache.register(new TimestampsRegionImpl(cache, regionName));

@@ -237,7 +237,7 @@ final class SessionFactoryCache implements RegionContext {
         for (Role role : mapping().cachedRoles()) {
             if (CacheMapping.access(sessionFactory(), role) instanceof DomainAccess access) {
                 access.counters().setMapping(keys.prefix(role), clears.likelyReason(role));
-                var unused = access.references(); // computes them
+                var _ = access.references(); // computes them
             }
         }
     }
@@ -451,7 +451,7 @@ final class SessionFactoryCache implements RegionContext {
             isReady = false;
         }
         isStopped = true;
-        var unused = connection
+        var _ = connection
                 .thenAccept(StoreConnection::close)
                 .exceptionally(failure -> null)
                 .join();

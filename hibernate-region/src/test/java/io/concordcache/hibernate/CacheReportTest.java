@@ -172,7 +172,7 @@ class CacheReportTest {
     private static RoleUse find(SessionFactory factory, Class<?> type) {
         RoleUse before = use(factory, type);
         factory.inTransaction(session -> session.find(type, 0L));
-        var unused = access(factory, type).region().getElementCountInMemory();
+        var _ = access(factory, type).region().getElementCountInMemory();
         return use(factory, type).since(before);
     }
 
@@ -223,8 +223,7 @@ class CacheReportTest {
 
         LockId lock = new LockId(1, node.ordinal());
         List<Long> prices = List.of(access(app, Price.class).region().cacheId());
-        var unused =
-                elsewhere.execute(new SoftLockCommand.SoftLock(lock, 60_000, List.of(), prices, List.of(), List.of()));
+        var _ = elsewhere.execute(new SoftLockCommand.SoftLock(lock, 60_000, List.of(), prices, List.of(), List.of()));
         eventually(() -> assertThat(find(app, Price.class).misses()).isEqualTo(Map.of("locked", 1L)));
     }
 

@@ -86,7 +86,7 @@ final class AsyncCalls<A extends Annotation> {
         // The application's generator may read the context in which the method runs, which is then the subscriber's.
         CallContext<A> keyed = runsFirst || resolved.hasDefaultKeys() ? resolved.withKey(call) : call;
         if (runsFirst && !resolved.wasOpened() && loopToLeave() == null) {
-            var unused = resolved.cacheToChange(keyed); // the method must not run if this fails
+            var _ = resolved.cacheToChange(keyed); // the method must not run if this fails
         }
         boolean runsNow = runsFirst && (resolved.wasOpened() || loopToLeave() == null);
         Invocation source = runsNow ? runNow(invocation) : deferred(keyed, invocation);

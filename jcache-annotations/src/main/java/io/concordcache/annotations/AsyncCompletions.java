@@ -78,7 +78,7 @@ final class AsyncCompletions implements AutoCloseable {
     /** Recognizes EJB's {@code AsyncResult}, which passes a value to the container and supports only {@code get()}. */
     private static boolean isValueHolder(Future<?> future) {
         try {
-            var unused = future.isDone();
+            var _ = future.isDone();
             return false;
         } catch (IllegalStateException e) {
             return true;
@@ -108,7 +108,7 @@ final class AsyncCompletions implements AutoCloseable {
         if (executor == null) {
             return;
         }
-        var unused = executor.schedule(
+        var _ = executor.schedule(
                 () -> {
                     if (!watched.isDone()) {
                         watch(watched, Math.min(MAX_POLL_MILLIS, delay * 2));
@@ -144,7 +144,7 @@ final class AsyncCompletions implements AutoCloseable {
             running.shutdown();
             try {
                 // A container reports the threads that outlive its application.
-                var unused = running.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                var _ = running.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -212,12 +212,12 @@ final class AsyncCompletions implements AutoCloseable {
         @Override
         public T get() throws InterruptedException, ExecutionException {
             try {
-                var unused = future.get();
+                var _ = future.get();
             } catch (ExecutionException | CancellationException e) {
                 // thrown again after the action
             }
             act();
-            var unused = acted.get();
+            var _ = acted.get();
             return future.get();
         }
 
@@ -225,12 +225,12 @@ final class AsyncCompletions implements AutoCloseable {
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
             long end = System.nanoTime() + unit.toNanos(timeout);
             try {
-                var unused = future.get(timeout, unit);
+                var _ = future.get(timeout, unit);
             } catch (ExecutionException | CancellationException e) {
                 // thrown again after the action
             }
             act();
-            var unused = acted.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            var _ = acted.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             return future.get();
         }
     }

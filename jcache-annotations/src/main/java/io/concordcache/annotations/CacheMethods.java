@@ -83,7 +83,7 @@ public final class CacheMethods implements AutoCloseable {
      * methods that have called it before it commits. Otherwise a transaction is noticed at its first annotated call. Does nothing outside a transaction.
      */
     public void joinTransaction() {
-        var unused = shared.transactions().join();
+        var _ = shared.transactions().join();
     }
 
     /**

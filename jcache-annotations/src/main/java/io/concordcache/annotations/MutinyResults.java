@@ -46,7 +46,7 @@ final class MutinyResults {
     @SuppressWarnings("FutureReturnValueIgnored") // a subscriber gets the outcome of its own change
     static void invalidateIfResolved(Invocation outcome, Interception change) {
         if (invokeUni(outcome).getClass() == RESOLVED) {
-            var unused = Stages.of(
+            var _ = Stages.of(
                     () -> change.around(() -> CompletableFuture.failedFuture(new SingleFlight.AbandonedException())));
         }
     }
@@ -109,7 +109,7 @@ final class MutinyResults {
         }
 
         void start(UniEmitter<? super Object> emitter) {
-            var unused = Stages.of(() -> interception.around(() -> subscribe(emitter.context())))
+            var _ = Stages.of(() -> interception.around(() -> subscribe(emitter.context())))
                     .whenComplete((value, failure) -> {
                         if (failure == null) {
                             emitter.complete(value);
@@ -133,7 +133,7 @@ final class MutinyResults {
                             context,
                             outcome::complete,
                             failure -> outcome.completeExceptionally(new CompletionException(failure)));
-            var unused = cancelled.thenRun(() -> {
+            var _ = cancelled.thenRun(() -> {
                 upstream.cancel();
                 outcome.completeExceptionally(new SingleFlight.AbandonedException());
             });

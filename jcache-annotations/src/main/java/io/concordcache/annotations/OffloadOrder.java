@@ -29,7 +29,7 @@ final class OffloadOrder {
 
     void await(String cache, @Nullable Object key) {
         try {
-            var unused = earlierChanges(new Slot(cache, key)).get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+            var _ = earlierChanges(new Slot(cache, key)).get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -72,6 +72,6 @@ final class OffloadOrder {
     }
 
     private static void runAfter(CompletableFuture<?> earlier, Executor threads, Runnable task) {
-        var unused = earlier.thenRunAsync(task, threads);
+        var _ = earlier.thenRunAsync(task, threads);
     }
 }

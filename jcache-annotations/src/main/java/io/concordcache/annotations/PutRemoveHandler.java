@@ -159,7 +159,7 @@ final class PutRemoveHandler<A extends Annotation> {
             if (!method.afterInvocation()) {
                 call.recordEarlyEviction(transaction, from, removed);
             }
-            var unused = transaction == null
+            var _ = transaction == null
                     ? from.remove(removed)
                     : transaction.evict(
                             from, removed, method.afterInvocation() ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);

@@ -11,7 +11,7 @@ final class Stages {
 
     /** Completes a future, on the executor, as the stage does that the step returns. The step may also throw or return null. */
     static void relay(Invocation step, Executor executor, CompletableFuture<@Nullable Object> to) {
-        var unused = of(step).whenComplete((value, failure) -> executor.execute(() -> {
+        var _ = of(step).whenComplete((value, failure) -> executor.execute(() -> {
             if (failure == null) {
                 to.complete(value);
             } else {

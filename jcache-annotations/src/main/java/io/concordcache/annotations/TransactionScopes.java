@@ -102,6 +102,6 @@ final class TransactionScopes {
 
     private void complete(Object transaction, CacheTransaction scope, boolean committed) {
         open.remove(transaction, scope);
-        var unused = scope.complete(committed); // failures can only be logged
+        var _ = scope.complete(committed); // failures can only be logged
     }
 }

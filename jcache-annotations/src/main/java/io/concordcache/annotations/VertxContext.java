@@ -22,6 +22,6 @@ record VertxContext(Context context) {
     }
 
     void runOnWorker(Runnable task) {
-        var unused = context.executeBlocking(Executors.callable(task), false);
+        var _ = context.executeBlocking(Executors.callable(task), false);
     }
 }

@@ -153,7 +153,7 @@ final class CacheComponents<K, V> {
         } finally {
             if (!done) {
                 client.close();
-                var unused = events.close();
+                var _ = events.close();
             }
         }
     }

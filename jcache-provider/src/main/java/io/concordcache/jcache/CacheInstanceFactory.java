@@ -81,8 +81,8 @@ final class CacheInstanceFactory {
     boolean opensCompletely(CacheDefinition definition) {
         Map<String, String> attributes = definition.attributes();
         try {
-            var unusedKey = type(definition.name(), attributes.get(DefinitionTranslator.KEY_TYPE));
-            var unusedValue = type(definition.name(), attributes.get(DefinitionTranslator.VALUE_TYPE));
+            var _ = type(definition.name(), attributes.get(DefinitionTranslator.KEY_TYPE));
+            var _ = type(definition.name(), attributes.get(DefinitionTranslator.VALUE_TYPE));
         } catch (CacheException e) {
             return false; // a cache of another application
         }

@@ -98,7 +98,7 @@ final class CacheRecreator {
             return false;
         }
         // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
-        var unused = store.execute(new ControlCommand.Tick());
+        var _ = store.execute(new ControlCommand.Tick());
         if (subscriptions.sawDestroyed() || !store.checkLost(lostId, rollbacks, store.caches())) {
             onGone(DESTROYED);
             return false;

@@ -30,6 +30,7 @@ final class ClassLoaderAnchor {
     }
 
     /** Returns whether a loader is this library's loader or one of its ancestors, and so lives at least as long. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     static boolean outlivesThisLibrary(ClassLoader loader) {
         for (ClassLoader each = ClassLoaderAnchor.class.getClassLoader(); each != null; each = each.getParent()) {
             if (each == loader) {

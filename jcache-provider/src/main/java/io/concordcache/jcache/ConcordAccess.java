@@ -310,7 +310,7 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     @Override
     public void invalidate(@Nullable Object key) {
         if (key != null) {
-            var unused = cache.invalidate(key);
+            var _ = cache.invalidate(key);
         } else if (writesThrough()) {
             cache.clear();
         } else {

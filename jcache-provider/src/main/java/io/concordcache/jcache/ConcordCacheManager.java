@@ -251,7 +251,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     public void keepOnHomeShard(String cacheName) {
         CacheNames.check(cacheName);
-        var unused = translatingFailures(
+        var _ = translatingFailures(
                 cacheName,
                 () -> DefinitionTranslator.request(cacheName, settings).onHomeShard());
         homeOnly.add(cacheName);
@@ -588,7 +588,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         CacheStore store = node().store();
         CacheInfo info = translatingFailures(cacheName, () -> store.cache(cacheName));
         if (info != null) {
-            var unused = translatingFailures(cacheName, () -> Definitions.destroy(store, info));
+            var _ = translatingFailures(cacheName, () -> Definitions.destroy(store, info));
         }
     }
 
@@ -599,7 +599,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 && (ownNames().contains(cacheName)
                         || openableNames(() -> store().caches(Set.of(cacheName)))
                                 .contains(cacheName))) {
-            var unused = getCache(cacheName);
+            var _ = getCache(cacheName);
         }
         CacheComponents<?, ?> cache = caches.get(cacheName);
         if (cache == null) {

@@ -77,7 +77,7 @@ public final class ConcordCachingProvider implements CachingProvider {
     public static ConcordCacheManager open(ConcordSettings settings, ClassLoader loader) {
         ConcordCacheManager manager = opening(settings, loader);
         try {
-            var unused = manager.store();
+            var _ = manager.store();
             return manager;
         } catch (CacheException e) {
             manager.close();

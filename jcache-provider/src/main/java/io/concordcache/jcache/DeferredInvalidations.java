@@ -281,7 +281,7 @@ public final class DeferredInvalidations {
             }
             CacheInfo info = store.cache(cacheName);
             if (info != null) {
-                var unused = store.clearSlots(info.id(), slots);
+                var _ = store.clearSlots(info.id(), slots);
             }
         } catch (StoreException e) {
             throw ExceptionTranslator.translate(e, cacheName);

@@ -61,7 +61,7 @@ final class ExplicitLoads<K, V> {
                             ? known
                             : new CacheLoaderException("loadAll failed", failure));
         }
-        var unused = ExceptionTranslator.userCause(failure);
+        var _ = ExceptionTranslator.userCause(failure);
     }
 
     long stampAt(LoadMark mark) {

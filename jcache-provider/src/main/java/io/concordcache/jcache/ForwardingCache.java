@@ -34,7 +34,7 @@ public abstract non-sealed class ForwardingCache<K, V> extends ConcordCache<K, V
 
     /** As {@link #call}, for an operation without a result. */
     public final void run(Consumer<ConcordCache<K, V>> operation) {
-        var unused = call(cache -> {
+        var _ = call(cache -> {
             operation.accept(cache);
             return true;
         });

@@ -57,7 +57,7 @@ final class PendingStore {
         if (thread != null && !node.isDone()) {
             thread.interrupt();
         }
-        var unused = node.thenAccept(NodeRegistry.Node::close)
+        var _ = node.thenAccept(NodeRegistry.Node::close)
                 .exceptionally(failure -> null) // already reported to the callers that needed the store
                 .join();
     }

@@ -105,7 +105,7 @@ final class StoreView implements InstrumentedStore {
                 CacheInfo info = store.cache(name);
                 return (info == null || info.id() != now) && !recreateIfLost(now);
             }
-            var unused = store.get(now, Bytes.EMPTY, level);
+            var _ = store.get(now, Bytes.EMPTY, level);
             return false;
         } catch (StoreException e) {
             return StoreCacheHandle.isMissing(e) && !recreateIfLost(now);
@@ -128,9 +128,9 @@ final class StoreView implements InstrumentedStore {
             try {
                 long now = recreator.id();
                 if (!matches(store.cache(name))) {
-                    var unused = recreateIfLost(now);
+                    var _ = recreateIfLost(now);
                 } else if (recreator.id() != firstId) {
-                    var unused = recreateIfLost(firstId); // waits for a recreation by another thread
+                    var _ = recreateIfLost(firstId); // waits for a recreation by another thread
                 }
                 return;
             } catch (StoreUnavailableException e) {
@@ -258,7 +258,7 @@ final class StoreView implements InstrumentedStore {
 
         Reader(@Nullable NearBounds near) {
             this.near = near;
-            var unused = now();
+            var _ = now();
         }
 
         private EntryReader now() {
@@ -273,12 +273,12 @@ final class StoreView implements InstrumentedStore {
 
         @Override
         public @Nullable Entry get(Bytes key, ReadLevel level) {
-            return StoreView.this.<@Nullable Entry>withRetry(unused -> now().get(key, level));
+            return StoreView.this.<@Nullable Entry>withRetry(_ -> now().get(key, level));
         }
 
         @Override
         public @Nullable List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
-            return StoreView.this.<@Nullable List<@Nullable Entry>>withRetry(unused -> now().getAll(keys, level));
+            return StoreView.this.<@Nullable List<@Nullable Entry>>withRetry(_ -> now().getAll(keys, level));
         }
 
         @Override
@@ -298,7 +298,7 @@ final class StoreView implements InstrumentedStore {
 
         @Override
         public BooleanSupplier watchAbsence(Bytes key) {
-            return withRetry(unused -> now().watchAbsence(key));
+            return withRetry(_ -> now().watchAbsence(key));
         }
 
         @Override

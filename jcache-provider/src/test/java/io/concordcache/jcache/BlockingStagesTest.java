@@ -83,8 +83,8 @@ class BlockingStagesTest extends RolesFixture {
     /** An interrupted wait counts, and takes no time. */
     private static void beginToWait(CompletionStage<?> stage) {
         Thread.currentThread().interrupt();
-        var unusedFailure = catchThrowable(() -> stage.toCompletableFuture().get());
-        var unusedFlag = Thread.interrupted();
+        var _ = catchThrowable(() -> stage.toCompletableFuture().get());
+        var _ = Thread.interrupted();
     }
 
     @Test

@@ -182,7 +182,7 @@ class IdleClientTest {
         for (int value = 1; value <= 2; value++) {
             int expected = value;
             same.put(-1, value);
-            var unused = idle.store().caches(); // the session has now seen the write
+            var _ = idle.store().caches(); // the session has now seen the write
             long hits = idle.openCache("weak").client.copyHits();
             await().until(() -> {
                 assertThat(open.get(-1)).isEqualTo(expected);

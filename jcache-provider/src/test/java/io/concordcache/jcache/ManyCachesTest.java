@@ -67,7 +67,7 @@ class ManyCachesTest {
                 CacheDefinition now = info.definition();
                 CacheDefinition next =
                         new CacheDefinition(now.name(), now.expiry(), 77, now.maxBytes(), now.attributes());
-                var unused = store.execute(new ControlCommand.CreateCache(Amendment.next(info, next, now, "a test")));
+                var _ = store.execute(new ControlCommand.CreateCache(Amendment.next(info, next, now, "a test")));
                 await().atMost(Duration.ofSeconds(20))
                         .until(() -> log.all().stream().anyMatch(line -> line.contains("77")));
             }

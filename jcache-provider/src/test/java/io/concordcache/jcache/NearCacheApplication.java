@@ -69,7 +69,7 @@ final class NearCacheApplication {
 
     private static void readAll(Cache<String, Object> cache, int entries) {
         for (int i = 0; i < entries; i++) {
-            var unused = cache.get("key-" + i);
+            var _ = cache.get("key-" + i);
         }
     }
 

@@ -49,7 +49,7 @@ class NearCacheMemoryTest {
     /** Starts a cluster of one member, and returns the URI for its clients. */
     private String server(String settings) throws IOException {
         List<String> address = FreePorts.addresses(1);
-        var unused = RolesFixture.startMembers(provider, address, settings);
+        var _ = RolesFixture.startMembers(provider, address, settings);
         return "concord://" + address.get(0) + "?operation-timeout=30s" + settings;
     }
 

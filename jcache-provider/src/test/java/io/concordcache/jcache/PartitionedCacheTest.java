@@ -428,7 +428,7 @@ class PartitionedCacheTest {
         connect("caches.fixed.partitioned=false").createCache("fixed", types().build());
         try (LogLines log = new LogLines(DefinitionRequest.class.getName())) {
             first.createCache("fixed", types().build());
-            var unused = second.getCache("fixed");
+            var _ = second.getCache("fixed");
 
             assertThat(log.all()).hasSize(2).allMatch(line -> line.contains("export the cache, destroy it"));
         }

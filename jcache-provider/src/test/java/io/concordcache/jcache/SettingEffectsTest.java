@@ -270,7 +270,7 @@ class SettingEffectsTest {
     private static boolean writes(CacheStore store, long cacheId, int keyBytes, int valueBytes) {
         Mutation put = new Mutation.Put(Bytes.wrap(new byte[valueBytes]), Expiry.ETERNAL);
         try {
-            var unused = store.execute(new Command.Write(cacheId, Bytes.wrap(new byte[keyBytes]), Condition.ANY, put));
+            var _ = store.execute(new Command.Write(cacheId, Bytes.wrap(new byte[keyBytes]), Condition.ANY, put));
             return true;
         } catch (RequestRejectedException e) {
             return false;
@@ -278,12 +278,12 @@ class SettingEffectsTest {
     }
 
     private static long idOf(ConcordCacheManager manager, String name) {
-        var unused = cache(manager, name);
+        var _ = cache(manager, name);
         return Objects.requireNonNull(manager.store().cache(name)).id();
     }
 
     private static CacheDefinition definitionOf(ConcordCacheManager manager, String name) {
-        var unused = cache(manager, name);
+        var _ = cache(manager, name);
         return Objects.requireNonNull(manager.store().cache(name)).definition();
     }
 

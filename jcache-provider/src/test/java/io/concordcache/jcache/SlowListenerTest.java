@@ -71,7 +71,7 @@ class SlowListenerTest {
         Cache<Integer, String> fast = cache("fast");
         RolesFixture.Gate gate = new RolesFixture.Gate();
         List<Integer> heardSlowly = listen(slow, false, gate);
-        var unused = listen(slow, true, () -> {}); // each put returns when its event has been decoded
+        var _ = listen(slow, true, () -> {}); // each put returns when its event has been decoded
         List<Integer> heardFast = listen(fast, true, () -> {});
 
         for (int key = 0; key < 100; key++) {
@@ -93,7 +93,7 @@ class SlowListenerTest {
         Cache<Integer, String> cache = cache("large");
         RolesFixture.Gate gate = new RolesFixture.Gate();
         List<Integer> heard = listen(cache, false, gate);
-        var unused = listen(cache, true, () -> {});
+        var _ = listen(cache, true, () -> {});
         Map<Integer, String> all =
                 IntStream.range(0, 50).boxed().collect(Collectors.toMap(key -> key, key -> "x".repeat(MB / 8)));
 

@@ -185,7 +185,7 @@ class WriteThroughTest extends RolesFixture {
     void anInterruptedWriteLeavesNoLockBehind(StoreRole role) {
         openWithWriter(role);
         Thread.currentThread().interrupt();
-        var unused = catchThrowable(() -> here.put("k", 2));
+        var _ = catchThrowable(() -> here.put("k", 2));
         assertThat(Thread.interrupted()).isTrue();
         here.put("other", 0); // follows the request for the lock
 

@@ -83,7 +83,7 @@ final class BenchCommand implements Callable<Integer> {
                                 "max-us",
                                 micros(all, 1)));
             } finally {
-                var unused = store.execute(new ControlCommand.DestroyCache(id));
+                var _ = store.execute(new ControlCommand.DestroyCache(id));
             }
             return 0;
         }
@@ -128,9 +128,9 @@ final class BenchCommand implements Callable<Integer> {
             Bytes key = Bytes.wrap(("key-" + random.nextInt(keys)).getBytes(StandardCharsets.UTF_8));
             long started = System.nanoTime();
             if (random.nextInt(100) < reads) {
-                var unused = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
+                var _ = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
             } else {
-                var unused = updater.write(key, Condition.ANY, new Mutation.Put(value, Expiry.ETERNAL));
+                var _ = updater.write(key, Condition.ANY, new Mutation.Put(value, Expiry.ETERNAL));
             }
             nanos.add(System.nanoTime() - started);
         }

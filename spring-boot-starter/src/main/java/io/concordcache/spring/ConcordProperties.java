@@ -281,7 +281,7 @@ final class ConcordProperties {
     /** The binder reports a list that has no first element. */
     private void checkList(ConfigurationPropertyName name) {
         if (name.isLastElementIndexed() && NODE_SETTINGS.containsKey(name.getParent())) {
-            var unused = list(name.getParent());
+            var _ = list(name.getParent());
         }
     }
 

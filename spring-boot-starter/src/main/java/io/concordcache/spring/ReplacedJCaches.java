@@ -59,7 +59,7 @@ final class ReplacedJCaches implements ReplacedCaches {
         try {
             if (passed.getCache(region)
                     == null) { // hibernate-jcache would create it, so the application may look it up
-                var unused = passed.createCache(region, new MutableConfiguration<>());
+                var _ = passed.createCache(region, new MutableConfiguration<>());
             }
         } catch (CacheException e) {
             LoggerFactory.getLogger(ReplacedJCaches.class)

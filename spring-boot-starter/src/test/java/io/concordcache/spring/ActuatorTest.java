@@ -39,7 +39,7 @@ class ActuatorTest {
         application.run(context -> {
             Object indicator = context.getBean("concordHealthIndicator");
             assertThat(health(indicator)).contains("UP", "lag=0").doesNotContain("sqlChanges");
-            var unused = context.getBean(ConcordCacheManager.class)
+            var _ = context.getBean(ConcordCacheManager.class)
                     .store()
                     .sqlChanges()
                     .add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));

@@ -103,7 +103,7 @@ class SessionsTest {
         application
                 .withPropertyValues("spring.session.timeout=90", "server.servlet.session.timeout=1h")
                 .run(context -> {
-                    var unused = serves(context);
+                    var _ = serves(context);
                 });
         with().withClassLoader(WITHOUT_MODULE)
                 .withPropertyValues(
@@ -234,7 +234,7 @@ class SessionsTest {
             ClassWriter writer = new ClassWriter(0);
             writer.visit(Opcodes.V17, Opcodes.ACC_PUBLIC, name.replace('.', '/'), null, "java/lang/Object", null);
             byte[] bytes = writer.toByteArray();
-            var unused = defineClass(name, bytes, 0, bytes.length);
+            var _ = defineClass(name, bytes, 0, bytes.length);
         }
     }
 

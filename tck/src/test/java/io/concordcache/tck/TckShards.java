@@ -33,7 +33,7 @@ final class TckShards implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var unused = sampler.scheduleWithFixedDelay(() -> NAMES.forEach(this::sample), 0, 2, TimeUnit.MILLISECONDS);
+        var _ = sampler.scheduleWithFixedDelay(() -> NAMES.forEach(this::sample), 0, 2, TimeUnit.MILLISECONDS);
     }
 
     List<Member> home() {

@@ -291,13 +291,13 @@ final class ClusterRoutes {
     }
 
     private AdminResponse recover(HttpRequest request) throws IOException {
-        var unused = JsonBody.parseObject(request.jsonBody(), Set.of());
+        var _ = JsonBody.parseObject(request.jsonBody(), Set.of());
         store.admin().recover();
         return AdminResponse.json(Json.object("leader", store.admin().status().leaderName()));
     }
 
     private AdminResponse finalizeUpgrade(HttpRequest request) throws IOException {
-        var unused = JsonBody.parseObject(request.jsonBody(), Set.of());
+        var _ = JsonBody.parseObject(request.jsonBody(), Set.of());
         store.admin().finalizeUpgrade();
         return AdminResponse.json(Json.object("featureLevel", FeatureLevel.LATEST));
     }

@@ -604,11 +604,11 @@ class AdminIT {
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(member)))) {
             long cache = client.cache("orders").id();
             for (String key : List.of("a", "a", "none")) {
-                var unused = client.get(cache, EntryText.key(EntryText.KeyType.STRING, key), ReadLevel.LINEARIZABLE);
+                var _ = client.get(cache, EntryText.key(EntryText.KeyType.STRING, key), ReadLevel.LINEARIZABLE);
             }
             assertThat(client.metrics().member()).isNull();
             assertThat(client.metrics().commit().queued()).isZero();
-            var unused = client.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 0, "behind"));
+            var _ = client.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 0, "behind"));
             Health health = Health.of(client);
             assertThat(health.healthy()).isTrue();
             assertThat(health.lastError()).contains("SQL changes: behind");

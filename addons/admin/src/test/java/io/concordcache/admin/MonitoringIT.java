@@ -68,11 +68,11 @@ class MonitoringIT {
                 port.store().used("orders", use, 1_000_000);
             }
             RoleClears.of(port.store()).record("hibernate:Item", "Item", "bulk");
-            var unusedLease = StoreInstruments.of(port.store()).outboxLeases().add(() -> true);
+            var _ = StoreInstruments.of(port.store()).outboxLeases().add(() -> true);
             StoreInstruments.of(port.store())
                     .setCertificates(() -> List.of(new CertificateValidity(CertificateValidity.Kind.AUTHORITY, 0, 1)));
             useRole(port);
-            var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
+            var _ = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
             ready = await().until(
                             () -> port.get("/health/ready"), got -> got.body().contains("SQL changes: no trigger"));
             live = port.get("/health/live");

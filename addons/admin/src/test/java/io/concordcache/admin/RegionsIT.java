@@ -72,9 +72,9 @@ class RegionsIT {
             create(client, REGION);
             assertThat(first.store().cache(REGION)).isNotNull();
             for (CacheStore store : new CacheStore[] {first.store(), second.store(), client}) {
-                var unused = store.countUse(REGION, () -> USE);
+                var _ = store.countUse(REGION, () -> USE);
             }
-            var unused = client.countUse("hibernate:Destroyed", () -> USE);
+            var _ = client.countUse("hibernate:Destroyed", () -> USE);
 
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(

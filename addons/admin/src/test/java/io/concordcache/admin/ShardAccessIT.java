@@ -130,7 +130,7 @@ class ShardAccessIT {
     private static RoutingStore connect(String name) throws IOException {
         RoutingStore client = opened(ShardClients.connect(ClientSettings.of("concord", home.members())
                 .with(AUTHORITY.write(directory.resolve(name), AUTHORITY.issue(name)))));
-        var unused = client.caches();
+        var _ = client.caches();
         return client;
     }
 
@@ -221,7 +221,7 @@ class ShardAccessIT {
         RoutingStore client = connect("unauthorized");
         Set<Bytes> changed = ConcurrentHashMap.newKeySet();
         try (LogLines log = new LogLines("io.concordcache.raft.client");
-                var unused = await().atMost(PATIENCE)
+                var _ = await().atMost(PATIENCE)
                         .ignoreExceptions()
                         .until(() -> client.subscribe(pages, change -> changed.add(change.key())), Objects::nonNull)) {
             awaitChangesOfAllKeys(changed);

@@ -263,7 +263,7 @@ class ShardsIT {
     @Order(7)
     void anAddedShardIsReadyWithoutHome() throws Exception {
         LocalCluster group = cluster.group("east");
-        var unused = group.startMember(group.members().get(0));
+        var _ = group.startMember(group.members().get(0));
         await().atMost(PATIENCE).until(() -> metric(home, "concord_rebalance_blocked", "") == 0);
         await().atMost(PATIENCE).until(() -> home.get(PAGES + "/entries").status() == 200);
 

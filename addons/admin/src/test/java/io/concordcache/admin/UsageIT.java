@@ -49,8 +49,7 @@ class UsageIT {
     private static long create(CacheStore store, String name) {
         long id = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                 .afterVersion();
-        var unused =
-                store.execute(new Command.Write(id, PRESENT, Condition.ANY, new Mutation.Put(PRESENT, Expiry.ETERNAL)));
+        var _ = store.execute(new Command.Write(id, PRESENT, Condition.ANY, new Mutation.Put(PRESENT, Expiry.ETERNAL)));
         return id;
     }
 
@@ -65,7 +64,7 @@ class UsageIT {
             int rounds = 0;
             for (; reader.copyHits() < 30; rounds++) {
                 for (Bytes key : List.of(PRESENT, PRESENT, ABSENT)) {
-                    var unused = reader.get(key, ReadLevel.LINEARIZABLE);
+                    var _ = reader.get(key, ReadLevel.LINEARIZABLE);
                 }
             }
             return rounds;
@@ -94,7 +93,7 @@ class UsageIT {
             assertThat(readUntilNearCacheServes(client, create(client, REGION))).isPositive();
             useRegion(client);
             useRegion(cluster.store("m3"));
-            var unused = cluster.store("m3").countUse("orders", () -> new CacheUse(100, 10, 50, 0, 0));
+            var _ = cluster.store("m3").countUse("orders", () -> new CacheUse(100, 10, 50, 0, 0));
 
             awaitUsage(second, 2, 2 * rounds + 100, rounds + 10);
             assertThat(first.get("/metrics").body())

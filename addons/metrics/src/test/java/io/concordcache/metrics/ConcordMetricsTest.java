@@ -140,7 +140,7 @@ class ConcordMetricsTest {
         put(cache, "a", "12345");
         put(cache, "b", "1");
         put(cache, "b", "2");
-        var unused = store.execute(new Command.Write(cache, bytes("b"), Condition.ANY, Mutation.REMOVE));
+        var _ = store.execute(new Command.Write(cache, bytes("b"), Condition.ANY, Mutation.REMOVE));
         metrics.refresh();
         assertThat(gauge("concord.cache.entries", "cache", "orders")).isEqualTo(1);
         assertThat(gauge("concord.cache.size", "cache", "orders")).isEqualTo(6);
@@ -224,7 +224,7 @@ class ConcordMetricsTest {
                         .load(other, getClass().getClassLoader(), null)
                         .node());
                 ConcordMetrics ofDisk = new ConcordMetrics(onDisk)) {
-            var unused = onDisk.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
+            var _ = onDisk.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             ofDisk.bindTo(registry);
             assertThat(count("concord.ratis.count", "registry", "log_worker", "name", "appendEntryCount"))
                     .isPositive();
@@ -246,7 +246,7 @@ class ConcordMetricsTest {
     void storesOfOneRegistryHaveMetersOfTheirOwn() {
         metrics.bindTo(registry);
         metrics.bindTo(registry);
-        var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
+        var _ = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         try (CacheStore second = MemberStore.start(MemberSettings.memory());
                 ConcordMetrics ofSecond = new ConcordMetrics(second)) {
             long cache = second.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
@@ -292,7 +292,7 @@ class ConcordMetricsTest {
 
     @Test
     void leavesNothingBehind() {
-        var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
+        var _ = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
         metrics.bindTo(registry);
         store.used("orders", StoreObserver.Use.GET, 900);
         assertThat(registry.getMeters()).isNotEmpty();

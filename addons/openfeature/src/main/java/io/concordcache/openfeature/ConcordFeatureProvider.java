@@ -117,7 +117,7 @@ public final class ConcordFeatureProvider extends EventProvider {
         @Override
         public void changed(List<String> flags) {
             if (open != null) {
-                var unused = emitProviderConfigurationChanged(
+                var _ = emitProviderConfigurationChanged(
                         ProviderEventDetails.builder().flagsChanged(flags).build());
             }
         }

@@ -112,7 +112,7 @@ final class FlagCache implements AutoCloseable {
         manager.unwrap(ConcordCacheManager.class).keepOnHomeShard(name);
         FlagCache flags = new FlagCache(manager, name, events);
         try {
-            var unused = flags.reopen();
+            var _ = flags.reopen();
             flags.warnIfEvictable();
         } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
             flags.missedChanges.set(true);
@@ -221,7 +221,7 @@ final class FlagCache implements AutoCloseable {
 
     private ConcordCache<String, Object> reopen() {
         // The handle would change the bounds and the TTL of an existing cache.
-        var unused = manager.unwrap(ConcordCacheManager.class).getCacheAsDefined(handle.name());
+        var _ = manager.unwrap(ConcordCacheManager.class).getCacheAsDefined(handle.name());
         return handle.get();
     }
 
@@ -288,7 +288,7 @@ final class FlagCache implements AutoCloseable {
     private void refresh() {
         try {
             if (!isInOutage()) {
-                var unused = cache();
+                var _ = cache();
             }
             reportState();
             if (!isInOutage() && missedChanges.getAndSet(false)) {
@@ -310,7 +310,7 @@ final class FlagCache implements AutoCloseable {
         watch();
         for (String flag : flags) {
             try {
-                var unused = readVersioned(cache(), flag);
+                var _ = readVersioned(cache(), flag);
             } catch (CacheRejectedException e) {
                 // This node cannot read the value; evaluating the flag reports the error.
             }
@@ -355,7 +355,7 @@ final class FlagCache implements AutoCloseable {
 
     private void schedule(Runnable task, long millis) {
         try {
-            var unused = worker.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var _ = worker.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // closed
         }

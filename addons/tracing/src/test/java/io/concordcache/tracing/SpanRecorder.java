@@ -60,7 +60,7 @@ final class SpanRecorder implements AutoCloseable {
         Span span = sdk.getTracer("application").spanBuilder("request").startSpan();
         try (Scope scope = span.makeCurrent()) {
             assertThat(scope).isNotNull();
-            var unused = task.call();
+            var _ = task.call();
         } finally {
             span.end();
         }

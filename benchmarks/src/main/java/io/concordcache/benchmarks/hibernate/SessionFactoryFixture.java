@@ -104,7 +104,7 @@ final class SessionFactoryFixture implements AutoCloseable {
         CacheImplementor cache = factory.unwrap(SessionFactoryImplementor.class).getCache();
         for (String name : cache.getCacheRegionNames()) {
             if (cache.getRegion(name) instanceof ExtendedStatisticsSupport region) {
-                var unused = region.getElementCountInMemory();
+                var _ = region.getElementCountInMemory();
             }
         }
     }

@@ -106,7 +106,7 @@ public final class WorkloadRunner {
         long[] nanos = new long[PROBES];
         for (int i = 0; i < PROBES; i++) {
             long before = System.nanoTime();
-            Object unused = entries.get(keys[i % keys.length]);
+            Object _ = entries.get(keys[i % keys.length]);
             nanos[i] = System.nanoTime() - before;
         }
         Arrays.sort(nanos);

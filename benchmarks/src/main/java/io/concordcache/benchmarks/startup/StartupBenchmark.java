@@ -45,7 +45,7 @@ final class StartupBenchmark {
         StartupBenchmark startUp = new StartupBenchmark(args[0]);
         Path archive = Files.createDirectories(Path.of(args[2])).resolve("classes.jsa");
         Files.deleteIfExists(archive);
-        var unused = startUp.run(List.of("-XX:ArchiveClassesAtExit=" + archive));
+        var _ = startUp.run(List.of("-XX:ArchiveClassesAtExit=" + archive));
         List<Variant> ways = List.of(
                 new Variant("JVM defaults", List.of()),
                 new Variant(
@@ -98,7 +98,7 @@ final class StartupBenchmark {
             }
             return seconds;
         } finally {
-            var unused = process.destroyForcibly();
+            var _ = process.destroyForcibly();
         }
     }
 

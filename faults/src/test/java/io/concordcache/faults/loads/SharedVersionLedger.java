@@ -73,7 +73,7 @@ public final class SharedVersionLedger {
     }
 
     void add(LoadPath path, Count count, long amount) {
-        var unused = (long) LONGS.getAndAdd(memory, offset(path, count), amount);
+        var _ = (long) LONGS.getAndAdd(memory, offset(path, count), amount);
     }
 
     public long get(LoadPath path, Count count) {

@@ -186,7 +186,7 @@ public final class ListenerRun {
                         .findFirst()
                         .orElseThrow();
                 if (server.equals(awaitReady())) {
-                    var unused = new AdminClient(server).send("POST", "/v1/leader", "{}"); // or it pauses as the leader
+                    var _ = new AdminClient(server).send("POST", "/v1/leader", "{}"); // or it pauses as the leader
                     Thread.sleep(REST_MILLIS);
                 }
                 yield pause(server);

@@ -96,7 +96,7 @@ final class ShardDeployment {
     void awaitQuorum(ShardServers shard) throws IOException, InterruptedException {
         await(() -> {
             try (CacheStore store = ClientStore.connectShard(shard.name(), shard.clientSettings())) {
-                var unused = store.shardState();
+                var _ = store.shardState();
                 return "";
             }
         });

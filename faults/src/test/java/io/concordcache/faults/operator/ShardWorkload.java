@@ -81,7 +81,7 @@ final class ShardWorkload implements AutoCloseable {
     private RoutingStore connect() {
         RoutingStore store = ShardClients.connect(settings);
         try {
-            var unused = store.cache(ShardSupervisor.CACHE); // tells the router that it is partitioned
+            var _ = store.cache(ShardSupervisor.CACHE); // tells the router that it is partitioned
             return store;
         } catch (StoreException e) {
             store.close();

@@ -73,7 +73,7 @@ final class SlotOwnerChecker implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         try {
-            var unused = claim.store.get(partitionId, key, ReadLevel.LINEARIZABLE);
+            var _ = claim.store.get(partitionId, key, ReadLevel.LINEARIZABLE);
             return true;
         } catch (StoreException refused) {
             return false;

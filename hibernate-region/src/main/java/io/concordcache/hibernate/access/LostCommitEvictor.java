@@ -49,7 +49,7 @@ final class LostCommitEvictor {
             region.writer().advanceClock(); // the local clock may be wrong, and the store's advances only with a write
         }
         if (isOld(entry, load, storeMillis())) {
-            var unused = evictIfNewer(entry, load);
+            var _ = evictIfNewer(entry, load);
         }
     }
 

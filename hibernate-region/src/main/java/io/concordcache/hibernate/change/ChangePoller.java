@@ -150,10 +150,10 @@ public final class ChangePoller implements AutoCloseable {
                         translator.readersOf(tables.stream()),
                         CacheMapping.hasTenants(context.sessionFactory()));
         if (context.database().schema() != null) {
-            var unused = pollNow(START_TIMEOUT);
+            var _ = pollNow(START_TIMEOUT);
         }
         timer.execute(this::pollRepeatedly);
-        var unused = watchdog.scheduleWithFixedDelay(
+        var _ = watchdog.scheduleWithFixedDelay(
                 this::checkProgress, intervalNanos(), intervalNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -170,7 +170,7 @@ public final class ChangePoller implements AutoCloseable {
         lag.sample(activity(), lagMillis());
         if (failure == null && connections.isWaiting() && connections.nanosSinceLastRequest() > intervalNanos() / 2) {
             extraPolls.execute(() -> {
-                var unused = poll();
+                var _ = poll();
             });
         }
     }
@@ -189,7 +189,7 @@ public final class ChangePoller implements AutoCloseable {
     /** Installs what is missing or outdated, and waits for that. */
     public void install() {
         isInstallDue.set(true);
-        var unused = pollNow(START_TIMEOUT);
+        var _ = pollNow(START_TIMEOUT);
     }
 
     /** Returns whether a poll that began after this call has found all tables watched. */
@@ -231,16 +231,16 @@ public final class ChangePoller implements AutoCloseable {
             DaemonThreads.named("concord-hibernate-await").newThread(others).start();
         }
         if (!isPolled || !succeeds(others, Duration.ofNanos(deadline - System.nanoTime()))) {
-            var unused = succeeds(new CompletableFuture<>(), Duration.ofNanos(deadline - System.nanoTime()));
+            var _ = succeeds(new CompletableFuture<>(), Duration.ofNanos(deadline - System.nanoTime()));
         }
     }
 
     private void pollRepeatedly() {
         try {
-            var unused = poll();
+            var _ = poll();
         } finally {
             if (!timer.isShutdown()) {
-                var unused = timer.schedule(
+                var _ = timer.schedule(
                         this::pollRepeatedly,
                         maxStaleness.toNanos() / (failure == null ? POLLS_PER_BOUND : 1),
                         TimeUnit.NANOSECONDS);
@@ -349,7 +349,7 @@ public final class ChangePoller implements AutoCloseable {
                 changes.add(RowChange.ofWholeTable(state.table().name()));
             }
         }
-        var unused = inStore(() -> {
+        var _ = inStore(() -> {
             ChangeReplay.invalidate(store, translator.translate(changes), ClearCause.PLAIN_SQL);
             return true;
         });
@@ -402,7 +402,7 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private void repair() throws SQLException {
-        var unused = connections.run(connection -> {
+        var _ = connections.run(connection -> {
             for (String script : catalog.inspect(connection).repairs()) {
                 try {
                     PostgresqlCatalog.apply(connection, script);
@@ -492,7 +492,7 @@ public final class ChangePoller implements AutoCloseable {
                 .newThread(deletion)
                 .start();
         try {
-            var unused = deletion.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            var _ = deletion.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("The cursor for changes by plain SQL was not deleted, and expires instead", e);
         } finally {

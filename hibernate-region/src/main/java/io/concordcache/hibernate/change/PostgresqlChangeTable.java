@@ -86,7 +86,7 @@ final class PostgresqlChangeTable {
             throws SQLException {
         Pending pending = query(connection, selectRows, cursorId);
         if (pending == null) {
-            var unused = Statements.update(
+            var _ = Statements.update(
                     connection,
                     "insert into " + cursors
                             + " values (?, pg_current_snapshot(), '', ? * interval '1 millisecond', now()) on conflict do nothing",
@@ -168,7 +168,7 @@ final class PostgresqlChangeTable {
     /** Moves the cursor past the pending changes, unless another node has moved it. */
     void advance(Connection connection, Pending pending, List<String> versions) throws SQLException {
         Cursor from = pending.cursor;
-        var unused = Statements.update(
+        var _ = Statements.update(
                 connection,
                 "update " + cursors
                         + " set applied = ?::pg_snapshot, versions = ?, renewed = now() where id = ? and applied::text = ? and versions = ?",
@@ -181,12 +181,12 @@ final class PostgresqlChangeTable {
 
     /** Deletes a cursor that nobody will use again, so that it delays neither waits nor purges. */
     void delete(Connection connection, String cursorId) throws SQLException {
-        var unused = Statements.update(connection, "delete from " + cursors + " where id = ?", cursorId);
+        var _ = Statements.update(connection, "delete from " + cursors + " where id = ?", cursorId);
     }
 
     /** Deletes abandoned cursors, and some of the rows that all others have passed. Waits for no other deletion. Returns whether more rows are due. */
     boolean purge(Connection connection) throws SQLException {
-        var unused = Statements.update(
+        var _ = Statements.update(
                 connection,
                 "delete from %1$s where id in (select id from %1$s where renewed < now() - interval '5 minutes' for update skip locked)"
                         .formatted(cursors));
@@ -199,6 +199,6 @@ final class PostgresqlChangeTable {
 
     /** Waits until every cursor has passed the changes committed so far, or its bound has elapsed. */
     void awaitCursors(Connection connection) throws SQLException {
-        var unused = Statements.query(connection, "select " + await + "()", row -> true);
+        var _ = Statements.query(connection, "select " + await + "()", row -> true);
     }
 }

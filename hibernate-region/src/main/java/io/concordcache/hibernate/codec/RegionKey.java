@@ -56,11 +56,13 @@ public final class RegionKey {
     }
 
     /** Returns false if the bytes do not identify a row, so that nothing may be stored under them. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public boolean isCacheable() {
         return parts != NO_PARTS && parts != LOST_PARTS;
     }
 
     /** Returns whether the key is not cacheable because of a lost field, which {@link RoundTripCheck} has reported. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public boolean losesData() {
         return parts == LOST_PARTS;
     }

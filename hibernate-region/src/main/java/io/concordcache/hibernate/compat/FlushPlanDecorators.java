@@ -103,7 +103,7 @@ public final class FlushPlanDecorators {
     private void decorateCollection(CollectionPersister collection) {
         Field decomposer = (Field) Members.require(collection.getClass(), "decomposer");
         for (String method : List.of("Recreate/5", "Update/5", "Remove/5", "QueuedOperations/4")) {
-            var unused = Members.require(decomposer.getType(), "decompose" + method);
+            var _ = Members.require(decomposer.getType(), "decompose" + method);
         }
         Proxies.decorate(decomposer, collection, (method, arguments, invocation) -> {
             if (method.startsWith("decompose")) {
@@ -155,7 +155,7 @@ public final class FlushPlanDecorators {
                     .newInstance(
                             Coupling.OPERATION_TABLE_DESCRIPTOR.get(operation),
                             Coupling.OPERATION_STATEMENT.get(operation));
-            var unused = Coupling.BIND_VALUES.getOrNull(
+            var _ = Coupling.BIND_VALUES.getOrNull(
                     Coupling.OPERATION_BIND_PLAN.get(operation), bindings, operation, session);
             return BoundValues.of((BindingGroup) Coupling.BINDING_GROUP.get(bindings));
         } catch (ReflectiveOperationException | RuntimeException e) {

@@ -225,7 +225,7 @@ public final class DatabaseProbe {
                 mvcc = MvccDatabase.of(connection);
                 isolation = connection.getTransactionIsolation();
                 snapshotIsolation.run(connection);
-                var unused = replicas.isReplica(connection);
+                var _ = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }

@@ -84,7 +84,7 @@ public final class LateTables {
         }
         if (visibility.isEnabled() && spaces != null && !spaces.isEmpty()) {
             // The readers of an unknown table bypass the cache, and may never write.
-            var unused = lookForTables(SqlNames.normalize(spaces.iterator().next()), session, mayUseSession);
+            var _ = lookForTables(SqlNames.normalize(spaces.iterator().next()), session, mayUseSession);
             visibility.beforeRead(spaces, session);
         }
     }
@@ -93,7 +93,7 @@ public final class LateTables {
     public void lookForUnmappedSources(
             String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
         for (String source : possibleViews.unmappedIn(sql)) {
-            var unused = lookForTables(source, session, mayUseSession);
+            var _ = lookForTables(source, session, mayUseSession);
         }
     }
 
@@ -174,7 +174,7 @@ public final class LateTables {
             return true;
         };
         try {
-            var unused = usesSession
+            var _ = usesSession
                     ? search.execute(ConnectionObserver.connectionForOwnSql(session))
                     : inBackground(table, session, search).join();
         } catch (SQLException | RuntimeException e) {
@@ -190,7 +190,7 @@ public final class LateTables {
 
     /** Reads a known table again, to find a new index. Does not block. */
     void reread(String table, SharedSessionContractImplementor session) {
-        var unused = inBackground(table, session, connection -> {
+        var _ = inBackground(table, session, connection -> {
             DatabaseSchema known = Objects.requireNonNull(published.schema());
             update(known, published.read(connection, known, Set.of(table)));
             return true;

@@ -28,6 +28,7 @@ public final class SkippedColumnListener implements PreUpdateEventListener {
         return false;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private static boolean skipsAChange(
             ManagedMappingType owner, Type[] types, @Nullable Object[] before, Object[] after) {
         for (int i = 0; i < owner.getNumberOfAttributeMappings(); i++) { // the types may end with a discriminator

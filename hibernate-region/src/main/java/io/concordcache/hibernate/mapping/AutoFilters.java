@@ -20,7 +20,7 @@ public final class AutoFilters {
     public AutoFilters(SessionFactoryImplementor factory) {
         Map<String, Filter> enabled = new HashMap<>();
         LoadQueryInfluencers session = new LoadQueryInfluencers(factory) {
-            /** Hibernate would require the filters' arguments. */
+            // Hibernate would require the filters' arguments.
             @Override
             public Map<String, Filter> getEnabledFilters() {
                 return enabled;

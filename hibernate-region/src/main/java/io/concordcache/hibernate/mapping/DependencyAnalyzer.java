@@ -242,6 +242,7 @@ final class DependencyAnalyzer {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private @Nullable KeySource referrers(Value reference, List<String> ownKey, PersistentClass target, Table table) {
         Value referenced = Bindings.referenced(metadata, reference);
         if (referenced == null

@@ -44,6 +44,7 @@ public record EntityLayout(
      */
     public record Attribute(int index, boolean isInserted, boolean isUpdated, boolean isLossy, boolean mayHideTarget) {}
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     static EntityLayout of(Metadata metadata, PersistentClass entity) {
         Map<String, Map<String, Attribute>> attributes = new HashMap<>();
         Map<String, Map<String, Attribute>> backReferences = new HashMap<>();

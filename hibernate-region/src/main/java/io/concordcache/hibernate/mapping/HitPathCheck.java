@@ -28,6 +28,7 @@ public final class HitPathCheck {
     private HitPathCheck() {}
 
     /** Returns why an attribute's entity must be read from the database, and the remedy; or null. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     static @Nullable String problemOf(Property property, PersistentClass owner, Metadata metadata) {
         Value value = property.getValue();
         if (property.isSynthetic() || value == owner.getIdentifierMapper()) {

@@ -86,9 +86,9 @@ final class LeaseRenewer implements OutboxLease.Database {
     void observeToken() throws SQLException {
         OptionalLong token = connection.run(statements::readToken);
         if (token.isPresent()) {
-            var unused = lease.observe(token.getAsLong());
+            var _ = lease.observe(token.getAsLong());
         } else {
-            var unused = connection.run(jdbc -> statements.insertToken(jdbc, tokens.nextLong()));
+            var _ = connection.run(jdbc -> statements.insertToken(jdbc, tokens.nextLong()));
         }
     }
 

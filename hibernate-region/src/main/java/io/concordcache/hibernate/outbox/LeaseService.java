@@ -98,7 +98,7 @@ public final class LeaseService implements AutoCloseable {
         LeaseStatements statements = new LeaseStatements(row, outbox.name(), dialect);
         LeaseRenewer renewer = new LeaseRenewer(connection, statements, outbox, probe);
         try {
-            var unused = connection.run(statements::checkWritable);
+            var _ = connection.run(statements::checkWritable);
             renewer.observeToken();
         } catch (SQLException e) {
             if (!ReservedConnection.isContention(e)) { // otherwise the renewals try again, and report failures
@@ -144,7 +144,7 @@ public final class LeaseService implements AutoCloseable {
                 // The heap may be full, so logging could fail too. The next run tries again.
             }
         };
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 guarded, firstDelay.toMillis(), LeaseRenewer.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -162,7 +162,7 @@ public final class LeaseService implements AutoCloseable {
         renewals.execute(connection::close);
         renewals.shutdown();
         try {
-            var unused = renewals.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            var _ = renewals.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

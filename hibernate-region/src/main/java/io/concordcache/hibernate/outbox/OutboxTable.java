@@ -72,7 +72,7 @@ public final class OutboxTable {
     /** Throws a {@link CacheException} that names the setting if the table cannot be read. */
     void checkExists(Transactions transactions, String setting) {
         try {
-            var unused = transactions.run(this::read);
+            var _ = transactions.run(this::read);
         } catch (SQLException e) {
             throw new CacheException(
                     RegionSettings.PREFIX + setting + " needs its table in the database; create it with "
@@ -91,7 +91,7 @@ public final class OutboxTable {
                 statement.setInt(4, kindOf(item));
                 statement.addBatch();
             }
-            var unused = statement.executeBatch();
+            var _ = statement.executeBatch();
         } catch (SQLException e) {
             throw new CacheException(
                     "the second-level cache did not acknowledge this transaction's changes, and writing them to the outbox"
@@ -129,7 +129,7 @@ public final class OutboxTable {
             List<Row> rows = transactions.run(this::read);
             if (!rows.isEmpty()) {
                 ChangeReplay.invalidate(store, rows.stream().map(Row::item).toList(), ClearCause.OUTAGE);
-                var unused = transactions.run(connection -> delete(connection, rows));
+                var _ = transactions.run(connection -> delete(connection, rows));
                 LOG.info("Replayed {} changes from the outbox", rows.size());
             }
             if (rows.size() < BATCH_SIZE) {

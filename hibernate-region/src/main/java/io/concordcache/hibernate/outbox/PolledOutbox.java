@@ -40,7 +40,7 @@ public final class PolledOutbox implements Outbox {
         PolledOutbox outbox = new PolledOutbox(factory, table, store);
         table.checkExists(outbox::inPool, "on-unavailable=outbox");
         long millis = interval.toMillis();
-        var unused = outbox.timer.scheduleWithFixedDelay(outbox::poll, millis, millis, TimeUnit.MILLISECONDS);
+        var _ = outbox.timer.scheduleWithFixedDelay(outbox::poll, millis, millis, TimeUnit.MILLISECONDS);
         return outbox;
     }
 

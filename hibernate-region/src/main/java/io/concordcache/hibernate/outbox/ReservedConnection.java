@@ -132,7 +132,7 @@ final class ReservedConnection implements AutoCloseable {
         try {
             try {
                 endTransaction(reserved, hadAutoCommit);
-                var unused = setNetworkTimeout(reserved, previousTimeoutMillis);
+                var _ = setNetworkTimeout(reserved, previousTimeoutMillis);
             } finally {
                 pool.releaseConnection(reserved);
             }

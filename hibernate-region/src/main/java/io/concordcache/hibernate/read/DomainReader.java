@@ -179,7 +179,7 @@ public final class DomainReader {
                         .keys()
                         .ofCollectionParts(
                                 owner.parts(), plural.getCollectionDescriptor(), session.getTenantIdentifier());
-                var unused = role.region().reader().prefetch(List.of(key));
+                var _ = role.region().reader().prefetch(List.of(key));
             }
         });
     }

@@ -43,7 +43,7 @@ final class InstanceWalk {
     }
 
     static void initialize(SharedSessionContractImplementor session, Object entity, FetchTree plan) {
-        var unused = new InstanceWalk(session, OnLazy.INITIALIZE).visitEntity(entity, plan);
+        var _ = new InstanceWalk(session, OnLazy.INITIALIZE).visitEntity(entity, plan);
     }
 
     /** Returns false if the walk has stopped, as do the methods below. */

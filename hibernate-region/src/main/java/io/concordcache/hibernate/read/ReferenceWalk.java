@@ -145,7 +145,7 @@ final class ReferenceWalk {
                 false,
                 session,
                 walk::add);
-        var unused = walk.finish();
+        var _ = walk.finish();
         return walk;
     }
 

@@ -86,7 +86,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
      */
     public final void open() {
         try {
-            var unused = opened();
+            var _ = opened();
         } catch (RequestRejectedException e) {
             if (!StoreFailures.isFull(e)) {
                 throw new CacheException("region " + context.qualify(name) + " cannot be opened: " + e.getMessage(), e);
@@ -198,7 +198,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
 
     @Override
     public void reopen() {
-        var unused = handle.reopen(before -> {
+        var _ = handle.reopen(before -> {
             OpenCache now = findOrCreate();
             if (before != null && now.cacheId == before.cacheId) {
                 now.close();

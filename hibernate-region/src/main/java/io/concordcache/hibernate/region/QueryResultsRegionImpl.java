@@ -166,7 +166,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return;
         }
         if (query != null && query.isResultOmitted()) {
-            var unused = writer().joinPending(key(key, session));
+            var _ = writer().joinPending(key(key, session));
             return;
         }
         if (query != null && hasSameRows(query.refusedResult(), rows)) {
@@ -189,7 +189,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
             Runnable store = () -> {
-                var unused = (TransactionSync.of(session).mayReadOwnChanges()
+                var _ = (TransactionSync.of(session).mayReadOwnChanges()
                                 || context().settings().sqlChanges().isEnabled())
                         ? TransactionSync.of(session).sendAfterCommit(bytes, send)
                         : send.getAsBoolean();

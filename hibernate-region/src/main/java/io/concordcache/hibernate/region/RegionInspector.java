@@ -56,7 +56,7 @@ final class RegionInspector {
             refreshedNanos = System.nanoTime();
             inOwnThread(() -> {
                 try {
-                    var unused = store.read(region, this::refresh);
+                    var _ = store.read(region, this::refresh);
                 } finally {
                     isRefreshing.set(false);
                 }
@@ -93,7 +93,7 @@ final class RegionInspector {
         }
         CompletableFuture<@Nullable Contents> listing =
                 CompletableFuture.<@Nullable Contents>supplyAsync(() -> listNow(keys), RegionInspector::inOwnThread);
-        var unused = BestEffort.await(
+        var _ = BestEffort.await(
                 listing, timeout.equals(ReadDeadline.ADAPTIVE) ? ReadDeadline.MIN_ADAPTIVE_MILLIS : timeout.toMillis());
         return listing;
     }

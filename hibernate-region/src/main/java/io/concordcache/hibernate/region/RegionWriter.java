@@ -101,7 +101,7 @@ public final class RegionWriter {
         forgetSent(key);
         CompletableFuture<List<Outcome>> eviction = store.store()
                 .submit(new Command.Write(region.cacheId(), key, new Condition.VersionIs(version), Mutation.EVICT));
-        var unused = track(key, eviction, () -> DONE);
+        var _ = track(key, eviction, () -> DONE);
         return CompletableFuture.allOf(eviction);
     }
 
@@ -190,7 +190,7 @@ public final class RegionWriter {
     public void discardRefreshed(Bytes key) {
         if (store.store().isClustered()) {
             // The store refuses a load without a timestamp, but tells whether the key is locked.
-            var unused = offerOverLock(new LoadCommand.PutFromLoad(region.slot(key), Stamp.ZERO, Bytes.EMPTY));
+            var _ = offerOverLock(new LoadCommand.PutFromLoad(region.slot(key), Stamp.ZERO, Bytes.EMPTY));
         }
         discard(key);
     }
@@ -215,9 +215,9 @@ public final class RegionWriter {
             return;
         }
         if (store.isSlow() && store.isUsable(region)) {
-            var unused = track(key, evict(key), () -> DONE);
+            var _ = track(key, evict(key), () -> DONE);
         } else {
-            var unused = store.read(region, () -> store.store().execute(eviction(key)));
+            var _ = store.read(region, () -> store.store().execute(eviction(key)));
         }
     }
 
@@ -264,7 +264,7 @@ public final class RegionWriter {
     }
 
     private void forgetWhenDone(Bytes key, PendingWrite write) {
-        var unused = write.done()
+        var _ = write.done()
                 .whenComplete((outcomes, failure) -> pending.computeIfPresent(
                         key, (same, last) -> last.done().isDone() ? null : last));
     }
@@ -366,7 +366,7 @@ public final class RegionWriter {
             store.loads().flush();
             if (!wait.test(awaited)) {
                 if (!write.isLoad() && !write.equals(overdue.put(key, write))) {
-                    var unused = write.done().whenComplete((outcomes, failure) -> overdue.remove(key, write));
+                    var _ = write.done().whenComplete((outcomes, failure) -> overdue.remove(key, write));
                 }
                 pending.values().removeIf(PendingWrite::isLoad);
             }
@@ -396,7 +396,7 @@ public final class RegionWriter {
         }
         CompletableFuture<List<@Nullable Entry>> read = store.read(region, () -> reader.prefetch(List.of(key)));
         if (read != null) {
-            var unused = read.thenAccept(found -> {
+            var _ = read.thenAccept(found -> {
                 if (found.get(0) == null) {
                     tracker.clear();
                 }

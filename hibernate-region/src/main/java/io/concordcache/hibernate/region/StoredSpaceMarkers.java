@@ -54,7 +54,7 @@ final class StoredSpaceMarkers implements SpaceMarkers {
     @Override
     public void fetch(Bytes space) {
         if (region.isUsable()) {
-            var unused = region.reader().prefetch(List.of(keyOf(space)));
+            var _ = region.reader().prefetch(List.of(keyOf(space)));
         }
     }
 
@@ -82,7 +82,7 @@ final class StoredSpaceMarkers implements SpaceMarkers {
         if (read == null) {
             writeDemand(key, when);
         } else {
-            var unused = read.thenAccept(found -> demandUnlessDone(key, found.get(0), when));
+            var _ = read.thenAccept(found -> demandUnlessDone(key, found.get(0), when));
         }
     }
 
@@ -108,6 +108,6 @@ final class StoredSpaceMarkers implements SpaceMarkers {
     }
 
     private void write(Bytes key, Condition when, Mutation put) {
-        var unused = region.store().offer(region, new Command.Write(region.cacheId(), key, when, put));
+        var _ = region.store().offer(region, new Command.Write(region.cacheId(), key, when, put));
     }
 }

@@ -107,9 +107,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 store().offer(this, new LoadCommand.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
         if (sent != null && store().store().isClustered()) {
             recreating.put(space, caller);
-            var unused = sent.whenComplete((outcomes, failure) -> recreating.remove(space, caller));
+            var _ = sent.whenComplete((outcomes, failure) -> recreating.remove(space, caller));
             Set<String> tables = tablesOf(query);
-            var unusedToo = sent.thenAccept(outcomes -> {
+            var _ = sent.thenAccept(outcomes -> {
                 if (outcomes.get(0).status() == Outcome.Status.LOCKED) { // perhaps by another node's standing lock
                     markers.demand(space, Condition.PRESENT);
                     tables.forEach(table -> markers.demand(KeyCodec.ofQuerySpace(table), Condition.PRESENT));
@@ -153,7 +153,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     /** Starts reading the spaces of a query, without waiting. */
     void prefetch(SessionReads.@Nullable Query query) {
         if (isUsable()) {
-            var unused = reader().prefetch(spacesOf(query));
+            var _ = reader().prefetch(spacesOf(query));
         }
     }
 
@@ -209,7 +209,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     @Override
     public void offerEviction(Bytes space) {
         if (!writer().isPending(space)) {
-            var unused = writer().offer(
+            var _ = writer().offer(
                             space,
                             new Command.Write(
                                     cacheId(),

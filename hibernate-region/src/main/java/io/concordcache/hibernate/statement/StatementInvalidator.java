@@ -78,7 +78,7 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public void onMutationPlanned(SharedSessionContractImplementor session, Mutation mutation) {
-        var unused = beforeMutation(session, mutation);
+        var _ = beforeMutation(session, mutation);
         TransactionSync.of(session).locks().releaseAfterFlush();
     }
 

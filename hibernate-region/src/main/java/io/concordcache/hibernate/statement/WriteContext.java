@@ -100,7 +100,7 @@ record WriteContext(
         }
         if (byExample.size() >= MIN_COMBINED && SelectPolicy.isInvisible(cache.database(), session)) {
 
-            var unused = mutation.statements().executeEarlier(); // as PathChecks requires
+            var _ = mutation.statements().executeEarlier(); // as PathChecks requires
             Set<RowSelector.Example> empty = database.withoutRows(session, List.copyOf(byExample.keySet()));
             empty.forEach(
                     example -> Objects.requireNonNull(byExample.get(example)).markEmpty());

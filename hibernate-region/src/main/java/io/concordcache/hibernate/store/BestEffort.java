@@ -22,7 +22,7 @@ public final class BestEffort {
     /** The same with a timeout in milliseconds. */
     public static boolean await(CompletableFuture<?> request, long timeoutMillis) {
         try {
-            var unused = request.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            var _ = request.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             LOG.debug("A load or a prefetch has failed", e);
         } catch (TimeoutException e) {

@@ -117,7 +117,7 @@ public final class LoadQueue {
     public synchronized void flushInBackground() {
         if (!isFlushDue && !queued.isEmpty()) {
             isFlushDue = true;
-            var unused = timer.schedule(this::flush, Duration.ZERO);
+            var _ = timer.schedule(this::flush, Duration.ZERO);
         }
     }
 

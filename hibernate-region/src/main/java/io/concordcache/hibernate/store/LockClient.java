@@ -102,7 +102,7 @@ public final class LockClient {
 
     /** Releases a soft lock that may be held, without waiting. */
     public void abandon(LockId id) {
-        var unused = release(new SoftLockCommand.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
+        var _ = release(new SoftLockCommand.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
     }
 
     /** Releases a soft lock under which nothing was committed, without waiting. */
@@ -204,7 +204,7 @@ public final class LockClient {
         long began = System.nanoTime();
         CompletableFuture<Void> sent = send(unlock);
         if (waits) {
-            var unused = lease.completes(sent, lease::bypassesStore);
+            var _ = lease.completes(sent, lease::bypassesStore);
             recordWait(unlock, began);
         }
         if (Boolean.TRUE.equals(settings.awaitUnlock()) || !store.isClustered()) {
@@ -295,7 +295,7 @@ public final class LockClient {
         LOG.warn(
                 "Releasing a soft lock failed, which does not affect the database transaction; retrying, and reading the locked entries from the database meanwhile: {}",
                 failure.getMessage());
-        var unused = release(
+        var _ = release(
                 new SoftLockCommand.SoftUnlock(unlock.id, List.of(), unlock.marks, floors), deadline(), unlock.roles);
     }
 
@@ -336,9 +336,9 @@ public final class LockClient {
     private CompletableFuture<?> release(SoftLockCommand.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
         return store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
-                var unusedToo = timer.schedule(
+                var _ = timer.schedule(
                         () -> {
-                            var unused = release(unlock, deadline, roles);
+                            var _ = release(unlock, deadline, roles);
                         },
                         RetryTimer.RETRY_DELAY);
             } else if (failure != null || outcomes.get(0).status() != Outcome.Status.HELD) {

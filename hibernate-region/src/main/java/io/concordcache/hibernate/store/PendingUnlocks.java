@@ -29,7 +29,7 @@ final class PendingUnlocks implements ExitHook.Task, AutoCloseable {
     void add(CompletableFuture<?> unlock, UnlockIndex.Wait wait, UnlockScope scope, List<Slot> fills) {
         CompletableFuture<?> done = unlock.handle((result, failure) -> true);
         pending.add(done);
-        var unused = done.thenRun(() -> pending.remove(done));
+        var _ = done.thenRun(() -> pending.remove(done));
         UnlockIndex.add(done, wait, scope, fills);
         if (!isHooked && !isFinishing) {
             isHooked = ExitHook.add(this);

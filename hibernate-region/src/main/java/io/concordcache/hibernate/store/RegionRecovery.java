@@ -85,7 +85,7 @@ public final class RegionRecovery {
 
     private void schedule(Duration delay) {
         if (scheduled.compareAndSet(false, true)) {
-            var unused = timer.schedule(
+            var _ = timer.schedule(
                     () -> {
                         scheduled.set(false);
                         recover();
@@ -126,7 +126,7 @@ public final class RegionRecovery {
         String cacheName = role.region().cacheName();
         CacheInfo cache = store.cache(cacheName);
         if (cache != null) {
-            var unused = clearer.clear(cache.id(), role, RoleLock.ALL, ClearCause.OUTAGE);
+            var _ = clearer.clear(cache.id(), role, RoleLock.ALL, ClearCause.OUTAGE);
             LOG.warn(
                     "Cleared {}, which transactions changed without a lock",
                     role.isAlone() ? cacheName : role.name() + " in " + cacheName);

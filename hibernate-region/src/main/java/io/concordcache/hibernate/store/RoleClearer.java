@@ -44,7 +44,7 @@ public final class RoleClearer {
             count(role, cause);
         }
         if (outcome.held() && !lock.prefixes().isEmpty()) {
-            var unused = store.execute(new SoftLockCommand.SoftUnlock(lock.id(), List.of(), List.of()));
+            var _ = store.execute(new SoftLockCommand.SoftUnlock(lock.id(), List.of(), List.of()));
         }
         return outcome;
     }

@@ -85,7 +85,7 @@ public final class StandingLocks implements ExitHook.Task {
         for (Space space : all) {
             StandingLock.Claim claim = space.lock.isStanding() ? space.lock.claim(space.view()) : null;
             if (claim == null) {
-                var unused = endAll(ends);
+                var _ = endAll(ends);
                 return null;
             }
             ends.add(() -> space.end(claim));
@@ -153,7 +153,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void schedule() {
             if (lock.isActive() && isScheduled.compareAndSet(false, true)) {
-                var unused = timer.schedule(this::tick, StandingLock.TICK);
+                var _ = timer.schedule(this::tick, StandingLock.TICK);
             }
         }
 
@@ -190,7 +190,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void send(Step.Lock request) {
             slots = List.of(owner.region.slot(key));
-            var unused = store.submit(new SoftLockCommand.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
+            var _ = store.submit(new SoftLockCommand.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
                     .whenComplete(
                             (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
         }

@@ -124,7 +124,7 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Also requests a recovery when an outage starts, so that no read slips in between its end and this callback. */
     private void outageChanged() {
-        var unused = timer.schedule(this::reopenAll, Duration.ZERO);
+        var _ = timer.schedule(this::reopenAll, Duration.ZERO);
         recovery.request();
     }
 
@@ -247,7 +247,7 @@ public final class StoreConnection implements AutoCloseable {
      */
     public void syncClock(long cacheId) {
         try {
-            var unused = store.execute(new LoadCommand.Invalidate(new Slot(cacheId, Bytes.EMPTY)));
+            var _ = store.execute(new LoadCommand.Invalidate(new Slot(cacheId, Bytes.EMPTY)));
         } catch (StoreException e) {
             LOG.debug("The first loads after a clear may not be cached", e);
         }
@@ -313,7 +313,7 @@ public final class StoreConnection implements AutoCloseable {
     /** Opens a region in the background, as soon as there is no outage. */
     public void reopenLater(RegionHandle region) {
         if (reopening.add(region)) {
-            var unused = timer.schedule(this::reopenAll, Duration.ZERO);
+            var _ = timer.schedule(this::reopenAll, Duration.ZERO);
         }
     }
 
@@ -332,7 +332,7 @@ public final class StoreConnection implements AutoCloseable {
             } catch (StoreException | CacheException e) {
                 failures.warn("Region " + region.getName() + " cannot be opened yet", e);
                 if (StoreFailures.isFull(e) && reopening.add(region) && isRetryDue.compareAndSet(false, true)) {
-                    var unused = timer.schedule(
+                    var _ = timer.schedule(
                             () -> {
                                 isRetryDue.set(false);
                                 reopenAll();
@@ -379,7 +379,7 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Runs a task that may block on the background thread, unless the connection is closed. */
     public void runLater(Runnable task) {
-        var unused = timer.schedule(task, Duration.ZERO);
+        var _ = timer.schedule(task, Duration.ZERO);
     }
 
     /** The same after a delay. */
@@ -412,7 +412,7 @@ public final class StoreConnection implements AutoCloseable {
         offered.addAndGet(batch.size());
         for (int i = 0; i < batch.size(); i++) {
             LoadQueue.Load load = batch.get(i);
-            var unused = results.get(i).whenComplete((outcomes, failure) -> {
+            var _ = results.get(i).whenComplete((outcomes, failure) -> {
                 onOfferCompleted(load.region(), failure);
                 if (failure == null) {
                     if (outcomes.get(0).status() == Outcome.Status.HELD) {
@@ -484,7 +484,7 @@ public final class StoreConnection implements AutoCloseable {
         try {
             if (eviction.apply(region.cacheId()).status() == Outcome.Status.NO_CACHE) {
                 region.reopen(); // another node may have recreated and filled it
-                var unused = eviction.apply(region.cacheId());
+                var _ = eviction.apply(region.cacheId());
             }
         } catch (StoreException e) {
             throw new CacheException(

@@ -78,7 +78,7 @@ public final class UnlockIndex {
                 (earlier, added) ->
                         Stream.concat(earlier.stream(), added.stream()).toList());
         fills.forEach(key -> BY_FILL.put(key, entry));
-        var unused = done.thenRun(entry::remove);
+        var _ = done.thenRun(entry::remove);
     }
 
     public static boolean isEmpty() {

@@ -35,6 +35,7 @@ final class OutboxWriter {
     }
 
     /** Returns whether the failure policy can wait for the barrier. With a lease it should, because the outbox blocks all renewals. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     boolean mayWaitFor(CommitBarrier barrier) {
         return store.lease().coversCommits()
                 || (store.store().outage() == null && (store.outbox() == null || barrier.committer() == session));

@@ -62,7 +62,7 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
                 blockedMillis);
         if (tryAcquire(() -> false) == null) {
             clearLater();
-            var unused = store.runLater(this::clearLater, Duration.ofMillis(blockedMillis));
+            var _ = store.runLater(this::clearLater, Duration.ofMillis(blockedMillis));
         }
     }
 

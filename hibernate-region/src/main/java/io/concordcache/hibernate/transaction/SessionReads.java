@@ -453,7 +453,7 @@ public final class SessionReads {
             }
         }
         return loads.add(value, () -> {
-            var unused = send.getAsBoolean();
+            var _ = send.getAsBoolean();
         });
     }
 

@@ -51,7 +51,7 @@ final class StandingClaim {
     }
 
     void abandon() {
-        var unused = end.getAsBoolean();
+        var _ = end.getAsBoolean();
     }
 
     /** Follows the end of the database transaction. Waits for the store only if the standing locks may not have lasted until now. */

@@ -63,6 +63,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /** Returns this instance or, for a child session, that of the connection's owner. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private TransactionSync owner() {
         if (owner == null) {
             JdbcCoordinator jdbc = session.getJdbcCoordinator();

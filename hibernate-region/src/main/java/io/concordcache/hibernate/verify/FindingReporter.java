@@ -58,7 +58,7 @@ final class FindingReporter {
                 log(sample, evict(sample, finding));
             }
         };
-        var unused = context.store()
+        var _ = context.store()
                 .runLater(check, context.settings().sqlChanges().maxStaleness().plusMillis(1));
     }
 

@@ -175,7 +175,7 @@ public final class HitVerifier implements HitSampler {
     public boolean awaitsNaturalId(SharedSessionContractImplementor session, Role role, RegionKey key) {
         SessionSamples samples = SessionSamples.of(session);
         // Each lookup takes a number, so that its statement is not taken for that of an earlier sample.
-        var unused = samples.nextNumber();
+        var _ = samples.nextNumber();
         return samples.contains(role, key.bytes()) && Callers.isNaturalIdOffer();
     }
 
@@ -376,7 +376,7 @@ public final class HitVerifier implements HitSampler {
                 && waiting.sample().subject() instanceof Sample.State state
                 && offersPlainLoads(session)
                 && wasSought.test(state)) {
-            var unused = samples.take(state.role(), state.key().bytes());
+            var _ = samples.take(state.role(), state.key().bytes());
             reporter.report(waiting.sample(), judge(session, waiting.sample(), source, () -> Finding.NO_ROW), samples);
         }
     }

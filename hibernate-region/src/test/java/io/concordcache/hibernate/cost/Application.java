@@ -72,7 +72,7 @@ final class Application implements AutoCloseable {
         List<String> pages = LongStream.range(first, first + count)
                 .mapToObj(id -> factory.fromTransaction(session -> page.read(session, id)))
                 .toList();
-        var unused = factory.getStatistics()
+        var _ = factory.getStatistics()
                 .getDomainDataRegionStatistics(CostEntities.REGION)
                 .getElementCountInMemory();
         return pages;

@@ -237,7 +237,7 @@ final class ScriptRunner {
                 .setCacheable(true)
                 .list();
         if (session instanceof Session stateful) { // so that each shape of result is also read from the cache
-            var unused = query.get();
+            var _ = query.get();
             stateful.clear();
         }
         return query.get();

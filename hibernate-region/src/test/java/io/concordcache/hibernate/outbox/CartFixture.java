@@ -115,7 +115,7 @@ abstract class CartFixture extends LeaseFixture {
     static int lines(SessionFactory factory, long cart) {
         int count = factory.fromSession(
                 session -> session.find(Cart.class, cart).lines.size());
-        var unused = factory.getStatistics()
+        var _ = factory.getStatistics()
                 .getDomainDataRegionStatistics(Cart.class.getName() + ".lines")
                 .getElementCountInMemory();
         return count;

@@ -303,11 +303,11 @@ final class OutboxLeaseSimulation {
             isRenewing = true;
             try {
                 if (reachesStore() || random.nextInt(8) == 0) {
-                    var unused = lease.renew(this);
+                    var _ = lease.renew(this);
                 } else {
                     long seen = token;
                     letOthersRun();
-                    var unused = lease.observe(seen);
+                    var _ = lease.observe(seen);
                 }
             } catch (SQLException e) {
                 // the next renewal tries again

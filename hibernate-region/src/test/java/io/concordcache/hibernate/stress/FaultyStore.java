@@ -170,7 +170,7 @@ final class FaultyStore implements InvocationHandler {
         switch (ThreadLocalRandom.current().nextInt(3)) {
             case 0 -> throw new StoreUnavailableException("not sent");
             case 1 -> {
-                var unused = call(method, arguments);
+                var _ = call(method, arguments);
                 throw new OutcomeUnknownException("the response was lost");
             }
             default -> {

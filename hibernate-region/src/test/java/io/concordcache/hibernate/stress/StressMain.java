@@ -49,7 +49,7 @@ final class StressMain {
     public static void main(String[] args) throws Exception {
         switch (args[0]) {
             case "server" -> {
-                var unused = open(URI.create(args[1]));
+                var _ = open(URI.create(args[1]));
                 System.out.println("up " + System.currentTimeMillis());
                 readCommands(Map.of());
             }

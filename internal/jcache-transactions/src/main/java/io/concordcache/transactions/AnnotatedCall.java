@@ -192,14 +192,14 @@ public final class AnnotatedCall {
         if (description.owns(name)) {
             enclosing = null;
             isRolledBack = true;
-            var unused = ownTransaction();
+            var _ = ownTransaction();
         }
     }
 
     void afterSilentRollback() {
         hasFailedTransaction = true;
         hasSilentRollback = true;
-        var unused = ownTransaction();
+        var _ = ownTransaction();
     }
 
     /** Follows a put of this call. Drops a value that the enclosing transaction would store although an inner one has rolled back. */

@@ -37,7 +37,7 @@ final class CacheChanges {
     }
 
     /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
-    private record GuardedPut(@Override PendingValue value, long stamp, Function<Object, @Nullable Object> prepare)
+    private record GuardedPut(PendingValue value, long stamp, Function<Object, @Nullable Object> prepare)
             implements Value {}
 
     /** A direct put that is stored at the commit in any case, and as it is then, as by Spring's decorator. */
@@ -47,7 +47,7 @@ final class CacheChanges {
     private record StoredPut() implements Value {}
 
     private record Loaded(
-            @Override PendingValue value,
+            PendingValue value,
             long stamp,
             BooleanSupplier isCurrent,
             Predicate<Object> store,
@@ -188,7 +188,7 @@ final class CacheChanges {
     void put(Object key, Object value, PendingValue.Origin origin, long stamp, long sequence) {
         Object id = access.id(key);
         if (removalOf(id) == null || values.get(id) instanceof StoredPut) {
-            var unused = remove(key, Eviction.ANY_TIME, sequence);
+            var _ = remove(key, Eviction.ANY_TIME, sequence);
         } else {
             values.remove(id);
             removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
@@ -372,14 +372,14 @@ final class CacheChanges {
         values.forEach((id, own) -> {
             if (own instanceof DeferredPut put) {
                 try {
-                    var unused = target.putDirect(put.key, put.object);
+                    var _ = target.putDirect(put.key, put.object);
                 } catch (RuntimeException e) {
                     onFailure.accept(put.key, e);
                 }
             } else if (own instanceof Loaded loaded && removalOf(id) == null) {
                 optionally(() -> {
                     Object value = loaded.toStore(access);
-                    var unused = value != null && loaded.store.test(value);
+                    var _ = value != null && loaded.store.test(value);
                 });
             }
         });

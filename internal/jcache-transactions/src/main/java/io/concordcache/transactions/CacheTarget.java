@@ -295,7 +295,7 @@ public abstract class CacheTarget {
 
     /** Removes without the writer. */
     public final void invalidate(@Nullable Object key) {
-        var unused = change(key, access -> {
+        var _ = change(key, access -> {
             access.invalidate(key);
             return true;
         });
@@ -306,7 +306,7 @@ public abstract class CacheTarget {
             return false;
         }
         try {
-            var unused = open(access -> access.id(key).equals(key));
+            var _ = open(access -> access.id(key).equals(key));
             return false;
         } catch (CacheException e) {
             return CacheFailures.isSerializationFailure(e);

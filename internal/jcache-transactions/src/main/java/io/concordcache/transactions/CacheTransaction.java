@@ -106,7 +106,7 @@ public final class CacheTransaction {
     }
 
     private void runLocked(Runnable step) {
-        var unused = locked(() -> {
+        var _ = locked(() -> {
             step.run();
             return true;
         });
@@ -227,7 +227,7 @@ public final class CacheTransaction {
     }
 
     private void put(CacheTarget target, Object key, Object value, PendingValue.Origin origin, Duration age) {
-        var unused = change(target, key, (changes, access) -> {
+        var _ = change(target, key, (changes, access) -> {
             changes.put(key, value, origin, access.stamp(began, age), sequence.get());
             return true;
         });
@@ -235,7 +235,7 @@ public final class CacheTransaction {
 
     /** Stores the object after the commit, whatever others do. Until then, and after a rollback, they find the old value. */
     public void putAtCommit(CacheTarget target, Object key, Object value) {
-        var unused = change(target, key, (changes, access) -> {
+        var _ = change(target, key, (changes, access) -> {
             changes.putAtCommit(key, value, sequence.get());
             return true;
         });
@@ -275,7 +275,7 @@ public final class CacheTransaction {
                 try {
                     return late.change(target, key, change);
                 } finally {
-                    var unused = late.complete(state == State.COMMITTED);
+                    var _ = late.complete(state == State.COMMITTED);
                 }
             }
             countChange();
@@ -350,18 +350,15 @@ public final class CacheTransaction {
     }
 
     private void renewLater(int times) {
-        var unused = completed
-                .copy()
-                .orTimeout(RENEWAL_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(timeout -> {
-                    RENEWALS.execute(() -> {
-                        renew();
-                        if (times > 1) {
-                            renewLater(times - 1);
-                        }
-                    });
-                    return false;
-                });
+        var _ = completed.copy().orTimeout(RENEWAL_SECONDS, TimeUnit.SECONDS).exceptionally(timeout -> {
+            RENEWALS.execute(() -> {
+                renew();
+                if (times > 1) {
+                    renewLater(times - 1);
+                }
+            });
+            return false;
+        });
     }
 
     void renew() {
@@ -384,7 +381,7 @@ public final class CacheTransaction {
                 again.markInDoubt();
                 boolean wasInterrupted = Thread.interrupted();
                 released.forEach(changes -> changes.relockIn(again));
-                var unused = again.complete(false);
+                var _ = again.complete(false);
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
                 }

@@ -209,7 +209,7 @@ public final class GuardedLoad {
                     new Uncommitted(start.transaction, Thread.currentThread(), System.nanoTime() + COMMIT_WAIT_NANOS);
             // Replacing an overdue one would make each waiter wait for the one before it.
             if (UNCOMMITTED.putIfAbsent(slot, mine) == null) {
-                var unused = start.transaction.completed().thenRun(() -> UNCOMMITTED.remove(slot, mine));
+                var _ = start.transaction.completed().thenRun(() -> UNCOMMITTED.remove(slot, mine));
             }
         }
     }

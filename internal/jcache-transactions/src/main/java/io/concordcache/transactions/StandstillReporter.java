@@ -100,7 +100,7 @@ public final class StandstillReporter implements Executor {
                     report(latest.get());
                 }
                 LockSupport.parkNanos(CHECK_NANOS);
-                var unused = Thread.interrupted(); // must not make this loop spin
+                var _ = Thread.interrupted(); // must not make this loop spin
             } while (hasQueue());
         } finally {
             isWatched.set(false);

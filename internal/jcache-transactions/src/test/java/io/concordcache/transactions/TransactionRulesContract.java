@@ -266,7 +266,7 @@ public abstract class TransactionRulesContract extends FailureRulesContract {
         Supplier<CompletableFuture<Object>> body =
                 () -> CompletableFuture.completedFuture(Thread.currentThread() == caller ? "new" : "without context");
         CompletableFuture<Object> slow = new CompletableFuture<>();
-        var unused = methods.getOnceLater(key, () -> slow);
+        var _ = methods.getOnceLater(key, () -> slow);
         CompletableFuture<Object> before = methods.getOnceLater(key, body);
         methods.evict(key, NOTHING);
         CompletableFuture<Object> after = methods.getOnceLater(key, body);

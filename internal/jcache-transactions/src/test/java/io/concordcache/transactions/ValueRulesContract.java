@@ -182,7 +182,7 @@ public abstract class ValueRulesContract extends TransactionRulesFixture {
                 String other = newKey();
                 read(key, "old");
                 context.accept(() -> {
-                    var unused = catchThrowable(() -> methods.put(key, refused, NOTHING));
+                    var _ = catchThrowable(() -> methods.put(key, refused, NOTHING));
                     methods.put(other, "new", NOTHING);
                 });
 
@@ -243,7 +243,7 @@ public abstract class ValueRulesContract extends TransactionRulesFixture {
             String second = newKey();
             methods.newTransaction(() -> {
                 List<String> key = mutable(first);
-                var unused = reader.apply(key, () -> "first");
+                var _ = reader.apply(key, () -> "first");
                 key.set(0, second);
             });
             assertThat(List.of(read(mutable(first)), read(mutable(second)))).containsExactly("first", MISS);

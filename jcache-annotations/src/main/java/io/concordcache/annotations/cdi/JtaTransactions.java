@@ -77,12 +77,12 @@ final class JtaTransactions implements Transactions {
 
     @Override
     public void beforeCommit(Runnable action) {
-        var unused = register(action, status -> {});
+        var _ = register(action, status -> {});
     }
 
     @Override
     public void afterUnknownOutcome(Runnable action) {
-        var unused = register(() -> {}, status -> {
+        var _ = register(() -> {}, status -> {
             if (status == Status.STATUS_UNKNOWN
                     || status == Status.STATUS_PREPARED
                     || status == Status.STATUS_COMMITTING) {

@@ -147,7 +147,7 @@ class EventLoopTest {
         pause = new CountDownLatch(1);
         CompletableFuture<String> read = onLoop(() -> {
             for (int i = 1; i <= 50; i++) {
-                var unused = methods.putStage(1, "value " + i, done);
+                var _ = methods.putStage(1, "value " + i, done);
             }
             return methods.getStage(1, done);
         });

@@ -138,7 +138,7 @@ class MutinyTest {
         @Test
         void aMethodThatHasDoneItsWorkInvalidatesWithoutASubscriber() {
             read("old");
-            var unused = methods.remove(key, () -> item("done"));
+            var _ = methods.remove(key, () -> item("done"));
             assertThat(read("new")).isEqualTo("new");
         }
 

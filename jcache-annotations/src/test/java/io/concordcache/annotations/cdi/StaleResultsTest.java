@@ -184,8 +184,7 @@ class StaleResultsTest {
     /** Returns a client URI for it. */
     private static URI startServer() throws IOException {
         String address = FreePorts.address();
-        var unused =
-                provider.getCacheManager(URI.create("concord:local?members=" + address + "&member=" + address), null);
+        var _ = provider.getCacheManager(URI.create("concord:local?members=" + address + "&member=" + address), null);
         return URI.create("concord://" + address);
     }
 
@@ -304,7 +303,7 @@ class StaleResultsTest {
         });
         COMMITTED.set(99);
         transactions.begin();
-        var unused = prices.onceLater("tea");
+        var _ = prices.onceLater("tea");
         read.join();
         COMMITTED.set(1);
         rollBack();

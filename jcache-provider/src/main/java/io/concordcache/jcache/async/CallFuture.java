@@ -47,7 +47,7 @@ final class CallFuture<T extends @Nullable Object> extends CompletableFuture<T> 
 
     private void waitBriefly() {
         try {
-            var unused = super.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
+            var _ = super.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | CancellationException e) {
             // the caller's own wait reports it
         } catch (TimeoutException e) {

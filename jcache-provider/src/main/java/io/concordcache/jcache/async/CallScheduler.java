@@ -176,7 +176,7 @@ public final class CallScheduler {
                 Function<Call, CompletableFuture<T>> start, BiConsumer<@Nullable T, @Nullable Throwable> listener) {
             CompletableFuture<T> work = CompletableFuture.completedFuture(this).thenCompose(start);
             Executor afterWork = completion -> {
-                var unused = work.whenComplete((value, failure) -> {
+                var _ = work.whenComplete((value, failure) -> {
                     endTurn();
                     dispatch(completion);
                 });

@@ -82,7 +82,7 @@ final class KeyOrder {
 
     private void limitWait(Deque<Turn> queue) {
         Turn running = queue.element();
-        var unused = running.ended
+        var _ = running.ended
                 .copy()
                 .completeOnTimeout(false, longestTurn.toNanos(), TimeUnit.NANOSECONDS)
                 .thenRun(() -> failBehind(running, queue));

@@ -92,7 +92,7 @@ public final class AccessExpiry implements ExitHook.Task {
         if (isNear || !isDeferred) {
             Touching touch = new Touching(new CountDownLatch(1), System.nanoTime() + (isNear ? MAX_WAIT_NANOS : 0));
             if (touching.putIfAbsent(key, touch) == null) {
-                var unused = send(key, version, ttl).whenComplete((outcomes, failure) -> {
+                var _ = send(key, version, ttl).whenComplete((outcomes, failure) -> {
                     batcher.reportIfRefused(failure);
                     touching.remove(key);
                     touch.done.countDown();
@@ -108,7 +108,7 @@ public final class AccessExpiry implements ExitHook.Task {
     private void shorten(Bytes key, long version, Expiry ttl) {
         Expiry sent = expiry.toSend(ttl);
         try {
-            var unused = client.write(touch(key, version, sent));
+            var _ = client.write(touch(key, version, sent));
         } catch (CacheRejectedException e) {
             if (expiry.isEvaluatedLocally() || !expiry.fallBackToRule(sent, e.getCause())) {
                 throw e;
@@ -163,7 +163,7 @@ public final class AccessExpiry implements ExitHook.Task {
 
     private static void await(CountDownLatch done, long nanos) {
         try {
-            var unused = done.await(nanos, TimeUnit.NANOSECONDS);
+            var _ = done.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -197,7 +197,7 @@ public final class AccessExpiry implements ExitHook.Task {
 
     private static CountDownLatch completionOf(CompletableFuture<?> future) {
         CountDownLatch done = new CountDownLatch(1);
-        var unused = future.whenComplete((result, failure) -> done.countDown());
+        var _ = future.whenComplete((result, failure) -> done.countDown());
         return done;
     }
 

@@ -413,7 +413,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     /** Visits all keys of a cache that may hold 0.1 encodings. Does nothing if the client lacks read permission. */
     @Override
     public void forEachLegacyName(Consumer<Bytes> action) {
-        var unused = ifAllowed(
+        var _ = ifAllowed(
                 () -> {
                     CacheInfo info = store.cache(cacheName);
                     if (info != null && !LegacyKeyResolver.areCanonical(info.definition())) {
@@ -431,7 +431,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     @Override
     public void evict(Bytes key, long version) {
         Command.Write evict = new Command.Write(cacheId, key, new Condition.VersionIs(version), Mutation.EVICT);
-        var unused = ifAllowed(() -> requireCache(store.execute(evict)).held(), false);
+        var _ = ifAllowed(() -> requireCache(store.execute(evict)).held(), false);
     }
 
     private <T> T ifAllowed(Supplier<T> call, T otherwise) {
@@ -590,7 +590,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
 
     /** Releases a lock that is granted after its requester stopped waiting, for example after an interrupt. */
     void unlockIfGranted(Bytes key, CompletableFuture<List<Outcome>> asked) {
-        var unused = asked.thenAccept(outcomes -> {
+        var _ = asked.thenAccept(outcomes -> {
             if (outcomes.get(0).held()) {
                 unlock(key, outcomes.get(0).afterVersion());
             }
@@ -599,7 +599,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
 
     /** Releases a lock asynchronously; if that fails, the lock expires. */
     void unlock(Bytes key, long token) {
-        var unused = store.submit(new Command.UnlockKey(cacheId, key, token));
+        var _ = store.submit(new Command.UnlockKey(cacheId, key, token));
     }
 
     Deadline newDeadline() {

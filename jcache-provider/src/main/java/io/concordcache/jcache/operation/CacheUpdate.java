@@ -200,7 +200,7 @@ public final class CacheUpdate {
     /** Extends the lock if it would end soon. */
     public void renew() {
         if (mayBeLocked && nanoTime.getAsLong() - lockedNanos > TTL.toNanos() / 3) {
-            var unused = lockAll();
+            var _ = lockAll();
         }
     }
 
@@ -257,7 +257,7 @@ public final class CacheUpdate {
         try {
             if (wholeCache) {
                 renew(); // so that no load is stored behind the sweep
-                var unused = sweep(this::removeNow);
+                var _ = sweep(this::removeNow);
             }
             try {
                 return unlock(fills);
@@ -291,7 +291,7 @@ public final class CacheUpdate {
 
     /** Lets hits resume soon after a failover. The caller defers the removals, so the entries are left unchanged. */
     private void unlockLater(Command unlock, long deadlineNanos) {
-        var unused = CompletableFuture.completedFuture(unlock)
+        var _ = CompletableFuture.completedFuture(unlock)
                 .thenComposeAsync(client.store()::submit, RETRY)
                 .whenComplete((outcomes, failure) -> {
                     if (failure != null

@@ -367,7 +367,7 @@ public final class EntryCodec<K, V> {
     /** Returns whether a value is JSON that this instance could read if its type were declared. */
     public boolean hasUndeclaredType(Bytes bytes) {
         try {
-            var unused = valueMarshaller.unmarshal(bytes.unwrap());
+            var _ = valueMarshaller.unmarshal(bytes.unwrap());
             return false;
         } catch (MarshalException e) {
             return MarshalInternals.isOfUndeclaredType(e);

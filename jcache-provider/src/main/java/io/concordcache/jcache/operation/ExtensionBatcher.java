@@ -92,7 +92,7 @@ final class ExtensionBatcher {
 
     /** Does nothing once the executor has shut down. */
     private void runAfter(long millis, Runnable task) {
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                 task, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor));
     }
 
@@ -123,7 +123,7 @@ final class ExtensionBatcher {
                 && !client.store().isDegraded()
                 && isDraining.compareAndSet(false, true)) {
             runAfter(0, () -> {
-                var unused = flush().whenComplete((none, failure) -> isDraining.set(false));
+                var _ = flush().whenComplete((none, failure) -> isDraining.set(false));
             });
         }
         return true;
@@ -163,7 +163,7 @@ final class ExtensionBatcher {
         if (!isScheduled.get() && !isClosed && isScheduled.compareAndSet(false, true)) {
             runAfter(Math.max(1, millis), () -> {
                 isScheduled.set(false);
-                var unused = flush();
+                var _ = flush();
             });
         }
     }

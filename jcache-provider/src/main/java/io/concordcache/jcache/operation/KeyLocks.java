@@ -314,7 +314,7 @@ public final class KeyLocks {
             if (entered) {
                 lock.mutex.leave();
             }
-            var unused = locks.computeIfPresent(place, (same, there) -> --there.visitors == 0 ? null : there);
+            var _ = locks.computeIfPresent(place, (same, there) -> --there.visitors == 0 ? null : there);
         }
     }
 }

@@ -91,6 +91,7 @@ public final class LegacyKeyResolver {
         return skipsDerivedNames;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private Bytes canonical(Bytes name) {
         byte[] canonical = keys.canonical(name.unwrap());
         return canonical == name.unwrap() ? name : Bytes.wrap(canonical);

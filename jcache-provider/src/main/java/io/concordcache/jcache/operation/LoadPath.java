@@ -339,7 +339,7 @@ public final class LoadPath<K, V> {
         loaderAndWriter
                 .loadAll(new ArrayList<>(keys))
                 .forEach((key, value) -> values.put(codec.key(key), codec.value(value)));
-        var unused = replace(values, stamp);
+        var _ = replace(values, stamp);
     }
 
     /** Stores a value if its key has no entry and was not written after the timestamp. Returns whether it did. */
@@ -375,7 +375,7 @@ public final class LoadPath<K, V> {
             return client.writeAll(writes);
         } catch (CacheRejectedException e) {
             if (CacheRejectedException.isStoreFull(e)) {
-                var unused = client.writeAll(withMutation(writes, Mutation.REMOVE));
+                var _ = client.writeAll(withMutation(writes, Mutation.REMOVE));
             }
             throw e;
         }

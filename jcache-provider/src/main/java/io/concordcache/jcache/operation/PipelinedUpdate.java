@@ -129,7 +129,7 @@ final class PipelinedUpdate<R> {
                 }
             }
             deadline.check(CONTENDED);
-            var unused = deadline.excluding(() -> {
+            var _ = deadline.excluding(() -> {
                 visit.enter();
                 return true;
             });
@@ -316,7 +316,7 @@ final class PipelinedUpdate<R> {
             visit.sent(new KeyLocks.SubmittedWrite(put.value(), succession, outcomes));
         } else {
             visit.sent(null);
-            var unused = outcomes.handle((done, failure) -> true).join(); // no value for the next thread to build on
+            var _ = outcomes.handle((done, failure) -> true).join(); // no value for the next thread to build on
         }
         return new Attempt<>(made::result, basis, outcomes, visit.sent(), now, when, made.isLoad());
     }

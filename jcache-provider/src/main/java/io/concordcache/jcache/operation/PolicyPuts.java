@@ -108,7 +108,7 @@ final class PolicyPuts {
             }
         }
         try {
-            var unused = client.writeAll(corrections);
+            var _ = client.writeAll(corrections);
             for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS && !created.isEmpty(); attempt++) {
                 created = replaceDeadlines(created, 0);
             }
@@ -146,7 +146,7 @@ final class PolicyPuts {
     private void replaceUnderLock(Provisional created) {
         long lock = client.lock(created.key).afterVersion();
         try {
-            var unused = replaceDeadlines(List.of(created), lock);
+            var _ = replaceDeadlines(List.of(created), lock);
         } finally {
             client.unlock(created.key, lock);
         }

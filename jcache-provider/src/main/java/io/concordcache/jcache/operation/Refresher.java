@@ -200,7 +200,7 @@ public final class Refresher<K, V> {
         if (!codec.key(key).equals(bytes)) {
             return; // the caller has since mutated the key, which a loader function may have captured
         }
-        var unused = replace(bytes, value == null ? null : codec.value(value), when, 0);
+        var _ = replace(bytes, value == null ? null : codec.value(value), when, 0);
     }
 
     private boolean replace(Bytes bytes, @Nullable Bytes value, Condition when, long token) {
@@ -209,7 +209,7 @@ public final class Refresher<K, V> {
                 new Command.Write(client.cacheId(), bytes, when, result, Command.Returning.NOTHING, token);
         List<Outcome> outcomes = CacheClient.unlessFull(() -> client.tryWrites(List.of(write)));
         if (outcomes == null) { // the entry is known to be outdated
-            var unused = client.tryWrites(LoadPath.withMutation(List.of(write), Mutation.REMOVE));
+            var _ = client.tryWrites(LoadPath.withMutation(List.of(write), Mutation.REMOVE));
             client.loads().refreshFailures.increment();
             return false;
         }

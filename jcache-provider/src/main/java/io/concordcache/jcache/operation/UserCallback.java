@@ -49,7 +49,7 @@ public final class UserCallback<T> {
 
     /** Like {@link #call}, without a result. */
     public void run(Consumer<? super T> call) {
-        var unused = call(called -> {
+        var _ = call(called -> {
             call.accept(called);
             return true;
         });

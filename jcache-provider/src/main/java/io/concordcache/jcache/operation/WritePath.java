@@ -247,7 +247,7 @@ public final class WritePath<K, V> {
     public void invalidateAll(Collection<?> keys) {
         List<Bytes> all = keys.stream().map(codec::key).toList();
         for (int from = 0; from < all.size(); from += CHUNK) {
-            var unused = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
+            var _ = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
         }
     }
 
@@ -361,7 +361,7 @@ public final class WritePath<K, V> {
                 loaderAndWriter.writeAll(entries);
             } catch (CacheWriterException | VirtualMachineError e) {
                 entries.forEach(entry -> writes.remove(entry.getKey()));
-                var unused = putAll(held, writes.values());
+                var _ = putAll(held, writes.values());
                 throw e;
             }
             return putAll(held, writes.values());
@@ -399,7 +399,7 @@ public final class WritePath<K, V> {
                 loaderAndWriter.deleteAll(toDelete);
             } catch (CacheWriterException | VirtualMachineError e) {
                 toDelete.forEach(bytes::remove);
-                var unused = drop(held, bytes.values());
+                var _ = drop(held, bytes.values());
                 throw e;
             }
             return drop(held, bytes.values());
@@ -423,7 +423,7 @@ public final class WritePath<K, V> {
 
     /** Invalidates all in-flight loads, whose keys an iteration cannot find. */
     public void fenceLoads() {
-        var unused = client.execute(new LoadCommand.FenceLoads(client.cacheId()));
+        var _ = client.execute(new LoadCommand.FenceLoads(client.cacheId()));
     }
 
     /**
@@ -436,7 +436,7 @@ public final class WritePath<K, V> {
             Bytes bytes = keys.next();
             K key = codec.findKey(bytes);
             if (key == null || !chunk.add(key) || hasChangedForm(key, bytes)) {
-                var unused = client.write(bytes, Condition.ANY, Mutation.REMOVE);
+                var _ = client.write(bytes, Condition.ANY, Mutation.REMOVE);
             }
             if (chunk.size() == CHUNK) {
                 removal.accept(chunk);

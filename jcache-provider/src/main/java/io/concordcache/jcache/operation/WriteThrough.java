@@ -122,7 +122,7 @@ final class WriteThrough {
             }
             client.loadObserver().onStored();
             writer.run();
-            var unused = held.commit(
+            var _ = held.commit(
                     Map.of(key, new Mutation.Put(value, version == 0 ? expiry.forCreation() : expiry.forUpdate())));
             return true;
         }
@@ -169,7 +169,7 @@ final class WriteThrough {
                 }
             }
             if (next < keys.size()) {
-                var unused = lock(keys.get(next));
+                var _ = lock(keys.get(next));
             }
         }
 
@@ -242,7 +242,7 @@ final class WriteThrough {
                 return CacheClient.uninterruptibly(() -> commit(writes));
             } catch (CacheException e) {
                 writes.forEach(write -> {
-                    var unused = client.send(removal(write));
+                    var _ = client.send(removal(write));
                 });
                 throw e instanceof CacheUnavailableException
                         ? new CacheOutcomeUnknownException(
@@ -256,7 +256,7 @@ final class WriteThrough {
         private List<Outcome> commit(List<Command.Write> writes) {
             List<Outcome> outcomes = CacheClient.unlessFull(() -> applyTogether(writes));
             if (outcomes == null) {
-                var unused = apply(writes.stream().map(this::removal).toList());
+                var _ = apply(writes.stream().map(this::removal).toList());
             }
             List<Outcome> settled = new ArrayList<>(writes.size());
             for (int i = 0; i < writes.size(); i++) {
@@ -321,7 +321,7 @@ final class WriteThrough {
                     return created.afterVersion();
                 }
             }
-            var unused = client.write(removal(failed));
+            var _ = client.write(removal(failed));
             return lock.token;
         }
 

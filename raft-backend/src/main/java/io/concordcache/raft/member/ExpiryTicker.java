@@ -61,7 +61,7 @@ final class ExpiryTicker {
             scheduled = null;
         }
         // An applied tick reports the next deadline; a failed one is retried.
-        var unused = commit.submit(new ControlCommand.Tick(), 1).whenComplete((outcomes, failure) -> {
+        var _ = commit.submit(new ControlCommand.Tick(), 1).whenComplete((outcomes, failure) -> {
             if (failure != null) {
                 scheduleAt(deadlineMillis);
             }

@@ -232,7 +232,7 @@ final class MemberLifecycle implements ExitHook.Task {
     }
 
     private void repeat(Runnable task, long millis) {
-        var unused = components.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        var _ = components.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -545,7 +545,7 @@ final class MemberLifecycle implements ExitHook.Task {
             }
             components.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
             // No timeout: the snapshot may be in an fsync of gigabytes.
-            boolean unused = components.snapshotWriter.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            boolean _ = components.snapshotWriter.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -142,7 +142,7 @@ public final class MemberStore implements InstrumentedStore {
     }
 
     void awaitService() {
-        var unused = StoreThreads.ownedBy(registrations.errors(), () -> {
+        var _ = StoreThreads.ownedBy(registrations.errors(), () -> {
             supervisor.awaitService();
             return this;
         });

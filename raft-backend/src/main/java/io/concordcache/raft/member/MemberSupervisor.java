@@ -93,7 +93,7 @@ final class MemberSupervisor implements AutoCloseable {
             detectRollback(historyOf(before), historyOf(started.components()));
         }
         serving = started.components();
-        var unused = started.ended().thenAccept(decision -> {
+        var _ = started.ended().thenAccept(decision -> {
             Thread thread = StoreThreads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
             rejoining = thread;
             thread.start();
@@ -113,8 +113,8 @@ final class MemberSupervisor implements AutoCloseable {
 
     private void detectRollback(Response.History before, Response.History now) {
         if (before.clusterId().matches(now.clusterId())) {
-            var unused = rollbacks.observe(before.epochs(), before.index());
-            var unusedToo = rollbacks.observe(now.epochs(), now.index());
+            var _ = rollbacks.observe(before.epochs(), before.index());
+            var _ = rollbacks.observe(now.epochs(), now.index());
         } else {
             rollbacks.onNewCluster();
         }

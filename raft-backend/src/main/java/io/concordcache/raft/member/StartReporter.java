@@ -60,7 +60,7 @@ final class StartReporter {
         ClusterSettings cluster = components.cluster;
         if (server == null && cluster != null) {
             for (Member other : cluster.others()) {
-                var unused = components
+                var _ = components
                         .forwarding
                         .channels()
                         .call(other, new PeerRequest.Starting(cluster.self()), ANNOUNCEMENT_TIMEOUT);

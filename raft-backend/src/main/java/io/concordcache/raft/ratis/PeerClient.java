@@ -93,7 +93,7 @@ public final class PeerClient implements AutoCloseable {
                 .handle(ResponseMapper::toAppendResult);
         long number = sent.incrementAndGet();
         open.put(number, result);
-        var unused = result.whenComplete((logged, failure) -> open.remove(number));
+        var _ = result.whenComplete((logged, failure) -> open.remove(number));
         return result;
     }
 

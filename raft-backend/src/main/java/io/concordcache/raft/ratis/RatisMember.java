@@ -202,7 +202,7 @@ public final class RatisMember implements AutoCloseable {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            var unused = to.submitClientRequestAsync(request).whenComplete((reply, failure) -> {
+            var _ = to.submitClientRequestAsync(request).whenComplete((reply, failure) -> {
                 backlog.remove(bytes);
                 if (failure != null) {
                     result.completeExceptionally(failure);
@@ -359,7 +359,7 @@ public final class RatisMember implements AutoCloseable {
      */
     public void snapshotTaken() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var unused = lastSnapshotRequest
+        var _ = lastSnapshotRequest
                 .getAndSet(done)
                 .thenComposeAsync(
                         previous -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(

@@ -33,7 +33,7 @@ final class BoundsEnforcer {
                 CacheStore store = connection == null ? null : connection.storeOrNull();
                 ShardState.PartitionState local = state.find(id);
                 if (store != null && state.level() >= trim.level() && local != null && exceedsShare(local)) {
-                    var unused = store.submit(trim);
+                    var _ = store.submit(trim);
                 }
             });
         }

@@ -44,7 +44,7 @@ final class ShardAddition {
             return List.of();
         }
         if (known == null) {
-            var unused = add(topology); // refuses without waiting for the servers
+            var _ = add(topology); // refuses without waiting for the servers
         }
         ShardState candidate = readCandidate();
         ShardState home = editor.home();

@@ -134,7 +134,7 @@ public final class ShardAnnouncer implements AutoCloseable {
         }
         // A group that has just left is unclaimed, and refuses the step.
         if (decision.isRemoved() && !own.isSuspended()) {
-            var unused = server.execute(new Command.Sharding(new RecoveryStep.Suspend()));
+            var _ = server.execute(new Command.Sharding(new RecoveryStep.Suspend()));
         }
         Topology.Shard self = own.identity().topology().shard(own.identity().shardId());
         return decision.problem().isEmpty() && name != null && self != null && !name.equals(self.name())

@@ -168,7 +168,7 @@ public final class ShardCoordinator implements AutoCloseable {
 
     /** Applies a step on the home shard. If it fails, the state has changed, and the next check decides again. */
     private void execute(ShardCommand step) {
-        var unused = home.execute(new Command.Sharding(step));
+        var _ = home.execute(new Command.Sharding(step));
     }
 
     private boolean mayConfirm(ShardState suspended) {
@@ -217,9 +217,9 @@ public final class ShardCoordinator implements AutoCloseable {
         boolean goesOn = !isDone;
         while (goesOn && !closed && leadingState.get() != null) {
             if (System.nanoTime() - nextCheckNanos >= 0) {
-                var unused = checkBounds(shards);
+                var _ = checkBounds(shards);
             }
-            var unused = shards.refreshHome();
+            var _ = shards.refreshHome();
             long began = System.nanoTime();
             RebalanceRound.Result result =
                     new RebalanceRound(new Port(shards), limits, this::mayMove, this::mayConfirm).run();
@@ -236,7 +236,7 @@ public final class ShardCoordinator implements AutoCloseable {
         }
         if (isDone) {
             silent.clear();
-            var unused = report(problem, "");
+            var _ = report(problem, "");
         }
         if (view.topology().isSettled() && view.isBalanced() && System.nanoTime() - nextAddressCheckNanos >= 0) {
             nextAddressCheckNanos = System.nanoTime() + ADDRESS_INTERVAL.toNanos();

@@ -64,12 +64,12 @@ class ReplaceTest {
         try (MemberStore source = MemberStore.start(MemberSettings.memory())) {
             long a = create(source, "a", "text", 2);
             long b = create(source, "b", "text", BOUND);
-            var unused = Definitions.change(source, "a", now -> definition("a", "text", BOUND), () -> "a test");
+            var _ = Definitions.change(source, "a", now -> definition("a", "text", BOUND), () -> "a test");
             TextCache.put(source, b, "k0", "saved");
             for (int i = 0; i < ENTRIES; i++) {
                 TextCache.put(source, a, "k" + i, "saved");
             }
-            var unusedToo = Backup.take(source, backup, bytes -> {});
+            var _ = Backup.take(source, backup, bytes -> {});
         }
     }
 
@@ -106,7 +106,7 @@ class ReplaceTest {
     void aCacheOfOtherTypesIsCreatedAgain() {
         long a = create(store, "a", "number", 7);
         TextCache.put(store, a, "extra", "newer");
-        var unused = Backup.replace(store, backup, entries -> {});
+        var _ = Backup.replace(store, backup, entries -> {});
         assertThat(assertRestored(store).id()).isNotEqualTo(a);
     }
 
@@ -114,7 +114,7 @@ class ReplaceTest {
     void aLockedKeyIsRestoredAfterItsLockExpires() {
         long a = create(store, "a", "text", BOUND);
 
-        var unused = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
+        var _ = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
         assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
         assertRestored(store);
     }
@@ -147,7 +147,7 @@ class ReplaceTest {
                 for (String type : List.of("text", "number")) {
                     CacheInfo before = operator.cache("a");
                     if (before != null) {
-                        var unused = Definitions.destroy(operator, before);
+                        var _ = Definitions.destroy(operator, before);
                     }
                     TextCache.put(application, create(application, "a", type, BOUND), "extra", "newer");
                     AtomicBoolean end = new AtomicBoolean();
@@ -159,7 +159,7 @@ class ReplaceTest {
                             },
                             task -> new Thread(task).start());
                     try {
-                        var unused = Backup.replace(operator, backup, entries -> {});
+                        var _ = Backup.replace(operator, backup, entries -> {});
                     } finally {
                         end.set(true);
                         traffic.join();

@@ -68,7 +68,7 @@ class ShardedBackupIT {
 
     private static void fill(CacheStore store) {
         for (long id : List.of(create(store, "orders", true), create(store, "plain", false))) {
-            var unused = store.executeAll(new Command.Batch(
+            var _ = store.executeAll(new Command.Batch(
                     id,
                     KEYS.stream()
                             .map(key ->
@@ -123,7 +123,7 @@ class ShardedBackupIT {
             assertThat(store.cache("orders").id()).isEqualTo(id);
             assertRestored(store);
 
-            var unused = store.execute(new ControlCommand.DestroyCache(id));
+            var _ = store.execute(new ControlCommand.DestroyCache(id));
             var ordinary = create(store, "orders", false);
             assertThat(Backup.replace(store, file, entries -> {}).entries()).isEqualTo(6_000);
             assertThat(store.cache("orders").id()).isNotEqualTo(ordinary);
@@ -135,7 +135,7 @@ class ShardedBackupIT {
     void anEmbeddedNodeRestoresAPartitionedCacheAsAnOrdinaryOne() throws IOException {
         Path file = directory.resolve("backup");
         RoutingStore store = unchanged.connect();
-        var unused = Backup.take(store, file, bytes -> {});
+        var _ = Backup.take(store, file, bytes -> {});
 
         assertThatThrownBy(() -> Backup.replace(unchanged.group("home").store("home1"), file, entries -> {}))
                 .hasMessageContaining("the cache 'orders' is partitioned");

@@ -128,7 +128,7 @@ class ChangeFeedsTest {
             Member asked = servers.current();
             ChangeFeeds feeds = new ChangeFeeds(
                     servers, channels, new RemoteReader(servers, timeout), scheduler, timeout, new ClientCounters());
-            var unused = feeds.open(1, change -> {}, null);
+            var _ = feeds.open(1, change -> {}, null);
 
             try (Socket link = (asked.id().equals("m1") ? first : second).accept()) {
                 link.getInputStream().skipNBytes(Handshake.magic().length);

@@ -71,7 +71,7 @@ class ClientLeaseIT {
     private static void awaitCopy(EntryReader reader, String key) {
         long before = reader.copyHits();
         await().atMost(Duration.ofSeconds(20)).until(() -> {
-            var unused = number(reader, key);
+            var _ = number(reader, key);
             return reader.copyHits() > before;
         });
     }
@@ -171,7 +171,7 @@ class ClientLeaseIT {
     private static Long cacheKey(MemberChannels client, Member member, long cache) {
         Duration timeout = Duration.ofSeconds(10);
         Request.Read read = new Request.Read(cache, List.of(TextCache.bytes("k")), ReadLevel.LINEARIZABLE, 0);
-        var unused = client.call(member, read, timeout).join();
+        var _ = client.call(member, read, timeout).join();
         long asked = System.nanoTime();
         Response.LeaseGrant grant = (Response.LeaseGrant) client.call(
                         member, new Request.ResumableLease("silent", 0, 0, new Request.AccessSample(Map.of())), timeout)
@@ -244,7 +244,7 @@ class ClientLeaseIT {
                             TextCache.put(store, cache, "k" + key, "" + i);
                             acknowledged[key].set(i);
                             // Rarely changed keys are read from the near cache.
-                            var unused = key == 0 || enough[key].tryAcquire(1, TimeUnit.SECONDS);
+                            var _ = key == 0 || enough[key].tryAcquire(1, TimeUnit.SECONDS);
                         }
                         return null;
                     })));

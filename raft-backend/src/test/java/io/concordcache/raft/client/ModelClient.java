@@ -50,7 +50,7 @@ public final class ModelClient {
     /** Reads the key from a member, and caches it if that is allowed. */
     public void load() {
         lease.onRead(cluster.nanos());
-        var unused = lease.acquire();
+        var _ = lease.acquire();
         LeasedNearCache.Load load = view.begin(KEY);
         Long found = load == null ? null : cluster.readToCache(current, load.lease());
         if (found != null) {
@@ -59,7 +59,7 @@ public final class ModelClient {
     }
 
     public void moveTo(Member next) {
-        var unused = lease.moveTo(next);
+        var _ = lease.moveTo(next);
     }
 
     public void receive(Member from, Response message) {
@@ -71,7 +71,7 @@ public final class ModelClient {
     }
 
     public void exit() {
-        var unused = lease.finish();
+        var _ = lease.finish();
     }
 
     private final class Host implements ClientLease.Host {

@@ -64,7 +64,7 @@ class NearCacheReaderIT {
         CountDownLatch reached = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            var unused = client.subscribe(heard, new ChangeListener() {
+            var _ = client.subscribe(heard, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
                     reached.countDown();
@@ -96,7 +96,7 @@ class NearCacheReaderIT {
                 .afterVersion();
         CountDownLatch goOn = new CountDownLatch(1);
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            var unused = client.subscribe(cache, new ChangeListener() {
+            var _ = client.subscribe(cache, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
                     try {
@@ -128,7 +128,7 @@ class NearCacheReaderIT {
         List<Change> withValues = new CopyOnWriteArrayList<>();
         List<Change> keysOnly = new CopyOnWriteArrayList<>();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            var unused = client.subscribe(cache, withValues::add);
+            var _ = client.subscribe(cache, withValues::add);
             unused = client.subscribe(cache, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
@@ -156,7 +156,7 @@ class NearCacheReaderIT {
         long cache = TextCache.create(cluster.follower());
         AtomicInteger heard = new AtomicInteger();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            var unused = client.subscribe(cache, new ChangeListener() {
+            var _ = client.subscribe(cache, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
                     heard.incrementAndGet();

@@ -167,7 +167,7 @@ class ReadAfterEventIT {
         patiently().untilAsserted(() -> assertHits.accept(BEFORE));
         link.pause();
 
-        var unused = writer.submit(new Command.Batch(
+        var _ = writer.submit(new Command.Batch(
                 cache,
                 AFTER.keySet().stream()
                         .map(key -> write(cache, key, AFTER.get(key)))

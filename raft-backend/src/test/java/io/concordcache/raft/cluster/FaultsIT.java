@@ -222,7 +222,7 @@ class FaultsIT extends FaultsFixture {
                     .until(() ->
                             sure.values().stream().mapToInt(Integer::intValue).sum() > now + 50);
             if (i % 2 == 0) {
-                var unused = cluster.node(leader).ask("transfer");
+                var _ = cluster.node(leader).ask("transfer");
             } else {
                 network.cut(leader);
                 await().atMost(PATIENCE)

@@ -227,7 +227,7 @@ final class MemberMain {
 
     /** Sends the write without waiting for its outcome. */
     private String submitGetAndPut(String key, String value) {
-        var unused = store.submit(new Command.Write(
+        var _ = store.submit(new Command.Write(
                 cache(),
                 bytes(key),
                 Condition.ANY,
@@ -247,7 +247,7 @@ final class MemberMain {
     /** Changes this many long keys in one command. */
     private String writeBulk(int count, Mutation mutation) {
         long id = cache();
-        var unused = store.executeAll(new Command.Batch(
+        var _ = store.executeAll(new Command.Batch(
                 id,
                 bulkKeys(0, count).stream()
                         .map(key -> new Command.Write(id, key, Condition.ANY, mutation))
@@ -286,7 +286,7 @@ final class MemberMain {
     private String fill(int count, int size) {
         String value = "x".repeat(size);
         for (int i = 0; i < count; i++) {
-            var unused = put("fill" + i % 50, value + i, Condition.ANY);
+            var _ = put("fill" + i % 50, value + i, Condition.ANY);
         }
         return "ok";
     }
@@ -295,7 +295,7 @@ final class MemberMain {
     private String batch(int from, int count) {
         long id = cache();
         Mutation put = new Mutation.Put(Bytes.EMPTY, Expiry.ETERNAL);
-        var unused = store.execute(new Command.Batch(
+        var _ = store.execute(new Command.Batch(
                 id,
                 IntStream.range(from, from + count)
                         .mapToObj(key -> new Command.Write(id, bytes("batch" + key), Condition.ANY, put))

@@ -57,7 +57,7 @@ class StoreThreadsTest {
     void aPeriodicTaskIsRepeatedAfterAnError() {
         ScheduledExecutorService timer = StoreThreads.ownedBy(own, () -> StoreThreads.timer("timer"));
         try {
-            var unused = timer.scheduleWithFixedDelay(StoreThreadsTest::overflow, 0, 1, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(StoreThreadsTest::overflow, 0, 1, TimeUnit.MILLISECONDS);
 
             await().until(() -> own.count() > 1);
             assertThat(own.problem()).contains("'timer'");

@@ -134,7 +134,7 @@ public final class SettingsMatrix {
             } catch (Exception e) {
                 throw new AssertionError(role + " " + settings, e);
             } finally {
-                var unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
         }
     }

@@ -57,7 +57,7 @@ class SubLeasesTest {
 
         CompletableFuture<Void> truncations = CompletableFuture.runAsync(() -> {
             for (long at = index - 1; at > 0; at--) {
-                var unused = leases.appending(at, 0, List.of(), 0);
+                var _ = leases.appending(at, 0, List.of(), 0);
             }
         });
         long highest = -1;
@@ -85,7 +85,7 @@ class SubLeasesTest {
         assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(0)), 0, 1, 0))
                 .isTrue();
         for (int key = 0; key < 1_000; key++) {
-            var unused = bounded.tryRegister(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
+            var _ = bounded.tryRegister(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
         }
         assertThat(counted.get()).isBetween(100_000L, 101_000L);
         assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))

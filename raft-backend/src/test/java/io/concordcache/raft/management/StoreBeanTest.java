@@ -65,7 +65,7 @@ class StoreBeanTest {
             assertThat(bean.getAppliedIndex()).isPositive();
             assertThat(bean.getEntriesOfCaches()).isEqualTo(Map.of("orders", 1L));
             assertThat(bean.getBytesOfCaches()).isEqualTo(Map.of("orders", 3L));
-            var unused = store.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, null));
+            var _ = store.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, null));
             assertThat(bean.getSqlChangesLagMillis()).isEqualTo(1500);
             assertThat(bean.getSqlChangesBacklog()).isEqualTo(7);
             assertThat(bean.getSqlChangesUnwatchedTables()).isEqualTo(1);

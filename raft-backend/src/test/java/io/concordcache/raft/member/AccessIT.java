@@ -91,8 +91,8 @@ class AccessIT {
         admin = ClientStore.connect(client("boss"));
         orders = create(admin, "orders").afterVersion();
         users = create(admin, "users").afterVersion();
-        var unused = admin.execute(put(orders, "order"));
-        var unusedToo = admin.execute(put(users, "user"));
+        var _ = admin.execute(put(orders, "order"));
+        var _ = admin.execute(put(users, "user"));
     }
 
     @AfterAll
@@ -185,7 +185,7 @@ class AccessIT {
             List<Change> heard = new CopyOnWriteArrayList<>();
             try (CacheStore.Subscription open = reader.subscribe(orders, heard::add)) {
                 assertThat(open).isNotNull();
-                var unused = admin.execute(put(orders, "order"));
+                var _ = admin.execute(put(orders, "order"));
                 await().until(() -> !heard.isEmpty());
             }
 
@@ -296,7 +296,7 @@ class AccessIT {
         try (ClientStore both = ClientStore.connect(settings)) {
             assertThat(both.execute(large).held()).isTrue();
             refused(Reason.FORBIDDEN, "'write' on cache 'users'", () -> both.execute(foreign));
-            var unused = both.execute(new Command.Write(orders, bytes("large"), Condition.ANY, Mutation.REMOVE));
+            var _ = both.execute(new Command.Write(orders, bytes("large"), Condition.ANY, Mutation.REMOVE));
         }
         assertThat(admin.get(users, bytes("large"), ReadLevel.LINEARIZABLE)).isNull();
     }
@@ -393,7 +393,7 @@ class AccessIT {
                 int before = heard.size();
                 for (int i = 0; i < 20; i++) {
                     int told = all.size();
-                    var unused = admin.execute(put(orders, "order"));
+                    var _ = admin.execute(put(orders, "order"));
                     await().until(() -> all.size() > told);
                 }
                 assertThat(heard).hasSize(before);

@@ -82,7 +82,7 @@ class BackupIT {
         for (int i = 0; i < ACCOUNTS; i++) {
             writes.add(put(cache, account(i), amount(100), Expiry.ETERNAL));
         }
-        var unused = store.executeAll(new Command.Batch(cache, writes));
+        var _ = store.executeAll(new Command.Batch(cache, writes));
         return cache;
     }
 
@@ -94,7 +94,7 @@ class BackupIT {
                 int from = random.nextInt(ACCOUNTS);
                 int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
                 List<Entry> two = store.getAll(cache, List.of(account(from), account(to)), ReadLevel.LINEARIZABLE);
-                var unused = store.executeAll(new Command.Batch(
+                var _ = store.executeAll(new Command.Batch(
                         cache,
                         List.of(
                                 put(cache, account(from), amount(amount(two.get(0)) - 1), Expiry.ETERNAL),
@@ -110,8 +110,7 @@ class BackupIT {
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             long cache = fill(cluster.follower());
-            var unused =
-                    client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
+            var _ = client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
             unused = client.execute(put(cache, TextCache.bytes("gone"), TextCache.bytes("v"), Expiry.after(1)));
             AtomicBoolean end = new AtomicBoolean();
             Thread transfers = transfers(client, cache, end);
@@ -161,7 +160,7 @@ class BackupIT {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cache = fill(store);
             Backup.Contents contents = Backup.take(store, file(), bytes -> {});
-            var unused = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
+            var _ = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
             assertThatThrownBy(() -> Backup.restore(store, file(), entries -> {}))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("nothing was restored")
@@ -181,7 +180,7 @@ class BackupIT {
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {
             long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("hibernate:Order")))
                     .afterVersion();
-            var unused = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
+            var _ = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
             unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("d")));
             var contents = Backup.take(store, file(), bytes -> {});
             assertThat(contents.entries()).containsOnlyKeys("d", "hibernate:Order");
@@ -232,7 +231,7 @@ class BackupIT {
             for (String name : names) {
                 long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(name)))
                         .afterVersion();
-                var unused = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
+                var _ = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
             }
             var contents = Backup.take(store, file(), bytes -> {});
             Backup.Restored restored = Backup.restore(other, file(), entries -> {});

@@ -75,7 +75,7 @@ abstract class BadInputFixture {
         for (ClientStore client : List.of(plainClient, securedClient)) {
             long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
-            var unused = client.execute(
+            var _ = client.execute(
                     new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(bytes("order"), Expiry.BY_RULE)));
             STORED.add(client.get(cache, KEY, ReadLevel.LINEARIZABLE));
         }

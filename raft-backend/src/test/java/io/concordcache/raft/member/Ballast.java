@@ -34,7 +34,7 @@ public final class Ballast implements AutoCloseable {
         caches.add(id);
         for (int size : new int[] {256 << 10, 32 << 10, 4 << 10, 512, 0}) {
             Mutation put = new Mutation.Put(Bytes.wrap(new byte[size]), Expiry.ETERNAL);
-            var unused = untilFull(i -> new Command.Write(
+            var _ = untilFull(i -> new Command.Write(
                     id, Bytes.wrap((size + "-" + i).getBytes(StandardCharsets.UTF_8)), Condition.ANY, put));
         }
     }

@@ -121,7 +121,7 @@ class ClusterIT {
             long cache = create(follower);
             RatisStateMachine first = follower.stateMachine();
             AtomicBoolean failed = new AtomicBoolean();
-            var unused = follower.subscribe(cache, new ChangeListener() {
+            var _ = follower.subscribe(cache, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
                     if (failed.compareAndSet(false, true)) {
@@ -167,7 +167,7 @@ class ClusterIT {
             long cache = create(follower);
             follower.admin().snapshot(id);
             List<Bytes> heard = new CopyOnWriteArrayList<>();
-            var unusedSubscription = follower.subscribe(cache, change -> heard.add(change.key()));
+            var _ = follower.subscribe(cache, change -> heard.add(change.key()));
             put(follower, cache, "k", "v");
             assertThat(get(follower, cache, "k", ReadLevel.SESSION)).isEqualTo("v");
 
@@ -184,7 +184,7 @@ class ClusterIT {
                     .isInstanceOf(StoreUnavailableException.class)
                     .hasMessageContaining("lags behind");
 
-            var unused = cluster.startMember(others.get(0));
+            var _ = cluster.startMember(others.get(0));
             await().atMost(60, TimeUnit.SECONDS)
                     .ignoreExceptions()
                     .until(() -> get(follower, cache, "k", ReadLevel.SESSION).equals("v"));
@@ -206,7 +206,7 @@ class ClusterIT {
             try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
                 List<Bytes> heard = new CopyOnWriteArrayList<>();
                 AtomicInteger gaps = new AtomicInteger();
-                var unusedSubscription = client.subscribe(cache, new ChangeListener() {
+                var _ = client.subscribe(cache, new ChangeListener() {
                     @Override
                     public void changed(Change change) {
                         heard.add(change.key());
@@ -224,7 +224,7 @@ class ClusterIT {
                     // It knows the cache from its snapshot, and no leader yet.
                     await().atMost(20, TimeUnit.SECONDS)
                             .until(() -> again.stateMachine().state().exists(cache));
-                    var unused = cluster.startMember(cluster.members().get(1));
+                    var _ = cluster.startMember(cluster.members().get(1));
                     await().atMost(60, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
                         put(client, cache, "next", "v");
                         return heard.contains(bytes("next"));

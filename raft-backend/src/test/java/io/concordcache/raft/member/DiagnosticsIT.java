@@ -69,7 +69,7 @@ class DiagnosticsIT {
     }
 
     private static void write(CacheStore store, long cache) {
-        var unused = store.execute(new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE)));
+        var _ = store.execute(new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE)));
     }
 
     @Test

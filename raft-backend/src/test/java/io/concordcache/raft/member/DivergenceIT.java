@@ -139,7 +139,7 @@ class DivergenceIT extends FilesFixture {
             for (int i = 0; i < 2 * ENTRIES; i++) {
                 put(cluster.store("m1"), "k0", "v0");
             }
-            var unused = cluster.startMember(cluster.members().get(2));
+            var _ = cluster.startMember(cluster.members().get(2));
             assertResynchronizes(cluster);
         }
     }

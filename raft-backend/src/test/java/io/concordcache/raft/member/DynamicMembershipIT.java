@@ -299,7 +299,7 @@ class DynamicMembershipIT {
             long cache = Objects.requireNonNull(m1.cache("c")).id();
             EntryReader reader = m1.reader(cache, null);
             Queue<Bytes> heard = new ConcurrentLinkedQueue<>();
-            var unused = m1.subscribe(cache, change -> heard.add(change.key()));
+            var _ = m1.subscribe(cache, change -> heard.add(change.key()));
             String before = m1.admin().status().members().stream()
                     .map(status -> status.member().id())
                     .filter(id -> id.startsWith("m1"))

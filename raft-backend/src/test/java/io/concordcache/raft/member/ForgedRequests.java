@@ -49,7 +49,7 @@ final class ForgedRequests {
                     .sslContext(GrpcTls.client(tls))
                     .build();
             try {
-                var unused = RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                var _ = RaftServerProtocolServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(10, TimeUnit.SECONDS)
                         .requestVote(RequestVoteRequestProto.newBuilder()
                                 .setServerRequest(speakingAs("concord", requestor, to))

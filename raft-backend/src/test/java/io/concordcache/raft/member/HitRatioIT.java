@@ -96,8 +96,7 @@ class HitRatioIT {
         if (found != null) {
             return true;
         }
-        var unused =
-                store.execute(new Command.Write(cache, key, Condition.ANY, new Mutation.Put(VALUE, Expiry.ETERNAL)));
+        var _ = store.execute(new Command.Write(cache, key, Condition.ANY, new Mutation.Put(VALUE, Expiry.ETERNAL)));
         return false;
     }
 

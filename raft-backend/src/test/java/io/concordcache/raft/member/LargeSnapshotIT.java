@@ -63,7 +63,7 @@ class LargeSnapshotIT {
         MemberStore leader = cluster.store(cluster.leader());
         Mutation put = new Mutation.Put(TextCache.bytes(letter.repeat(VALUE_BYTES)), Expiry.BY_RULE);
         for (int from = 0; from < entries; from += BATCH) {
-            var unused = leader.executeAll(new Command.Batch(
+            var _ = leader.executeAll(new Command.Batch(
                     cache,
                     IntStream.range(from, from + BATCH)
                             .mapToObj(i -> new Command.Write(cache, TextCache.bytes("k" + i), Condition.ANY, put))

@@ -81,7 +81,7 @@ class LinkCompressionIT {
                             new ClusterSettings(member(members, args[1]), members, false)),
                     Map.of("linkCompression", how)))) {
                 System.out.println("up");
-                var unused = System.in.read();
+                var _ = System.in.read();
                 long cache = Objects.requireNonNull(store.cache("c")).id();
                 System.out.println(TextCache.get(store, cache, "k", ReadLevel.LINEARIZABLE));
                 unused = System.in.read();

@@ -117,7 +117,7 @@ class LongLogRestartIT {
                     return false;
                 }
                 for (int i = 0; i < BATCH; i++) {
-                    var unused = log.appendEntry(
+                    var _ = log.appendEntry(
                             encode(write(session, sequence++, cache), leader.term(), log.getNextIndex()));
                 }
             }

@@ -69,7 +69,7 @@ class OutageIT {
             client.execute(put(cache));
             assertThat(member.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
             List<Boolean> changes = new CopyOnWriteArrayList<>();
-            var unused = client.onOutageChange(() -> changes.add(client.outage() != null));
+            var _ = client.onOutageChange(() -> changes.add(client.outage() != null));
 
             cluster.stop("m2");
             cluster.stop("m3");
@@ -90,7 +90,7 @@ class OutageIT {
                 assertThat(store.admin().status().members()).isNotEmpty();
             }
 
-            var unusedMember = cluster.startMember(cluster.members().get(1));
+            var _ = cluster.startMember(cluster.members().get(1));
             await().atMost(PATIENCE).until(() -> changes.size() == 2 && member.outage() == null);
             assertThat(changes).containsExactly(true, false);
             assertThat(client.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
@@ -106,7 +106,7 @@ class OutageIT {
             long cache = client.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             List<Object> changes = new CopyOnWriteArrayList<>();
-            var unused = client.subscribe(cache, changes::add);
+            var _ = client.subscribe(cache, changes::add);
             client.execute(put(cache));
             await().atMost(PATIENCE).until(() -> changes.size() == 1);
             cluster.members().forEach(member -> cluster.stop(member.id()));
@@ -145,7 +145,7 @@ class OutageIT {
                         () -> client.subscribe(1, change -> {}));
                 assertThat(Health.of(client).lastError()).contains("is unreachable");
 
-                var unused = cluster.startMember(cluster.members().get(0));
+                var _ = cluster.startMember(cluster.members().get(0));
 
                 await().atMost(PATIENCE).until(() -> client.outage() == null);
                 await().atMost(PATIENCE)

@@ -120,7 +120,7 @@ class PowerLossIT extends FilesFixture {
     void aBackupIsDurableWhenItIsReported() throws IOException {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             fill(store, 3);
-            var unused = Backup.take(store, disk.resolve("backup"), bytes -> {});
+            var _ = Backup.take(store, disk.resolve("backup"), bytes -> {});
         }
         assertThat(Backup.check(losePower().resolve("backup")).totalEntries()).isEqualTo(3);
     }
@@ -136,7 +136,7 @@ class PowerLossIT extends FilesFixture {
                     LeaseMarker.in(disk),
                     new BufferPool(MemoryBudget.unshared()));
             leases.opened(0);
-            var unused = leases.grant(
+            var _ = leases.grant(
                     new Request.ResumableLease("client", 0, 0, new Request.AccessSample(Map.of())),
                     new Caller("test", PeerCertificate.NOBODY));
         } finally {

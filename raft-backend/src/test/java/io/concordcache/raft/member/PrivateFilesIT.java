@@ -25,7 +25,7 @@ class PrivateFilesIT extends FilesFixture {
     void aNewDataDirectoryAndABackupArePrivate() throws IOException {
         Path backup = temporary.resolve("backup");
         try (MemberStore store = MemberStore.start(alone(50))) {
-            var unused = Backup.take(store, backup, bytes -> {});
+            var _ = Backup.take(store, backup, bytes -> {});
         }
         assertThat(mode(directory())).isEqualTo("rwx------");
         assertThat(mode(backup)).isEqualTo("rw-------");

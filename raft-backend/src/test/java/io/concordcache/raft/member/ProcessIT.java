@@ -54,7 +54,7 @@ class ProcessIT {
     static final class UnclosedStoreMain {
         public static void main(String[] args) {
             MemberStore store = MemberStore.start(MemberSettings.memory());
-            var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")));
+            var _ = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("c")));
             System.out.println(store.components().directory.path());
         }
     }
@@ -66,7 +66,7 @@ class ProcessIT {
                     .components()
                     .directory
                     .path());
-            var unused = System.in.read();
+            var _ = System.in.read();
         }
     }
 
@@ -86,7 +86,7 @@ class ProcessIT {
     }
 
     private static void end(Process process) throws InterruptedException {
-        var unused = process.toHandle().destroyForcibly(); // leaves its output readable
+        var _ = process.toHandle().destroyForcibly(); // leaves its output readable
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
     }
 

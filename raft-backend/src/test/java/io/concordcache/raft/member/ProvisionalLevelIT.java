@@ -36,7 +36,7 @@ class ProvisionalLevelIT {
     private void fenceUntilDone(ClientStore client, long cache) {
         while (!isDone.get()) {
             try {
-                var unused = client.execute(new LoadCommand.FenceLoads(cache));
+                var _ = client.execute(new LoadCommand.FenceLoads(cache));
             } catch (RequestRejectedException e) {
                 rejections.add(e.getMessage());
             } catch (StoreException e) {

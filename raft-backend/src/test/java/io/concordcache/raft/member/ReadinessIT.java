@@ -40,7 +40,7 @@ class ReadinessIT {
             long cache = leader.execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
             await().atMost(PATIENCE).until(() -> Health.of(follower).healthy());
-            var unused = follower.subscribe(cache, change -> {
+            var _ = follower.subscribe(cache, change -> {
                 blocked.complete(null);
                 released.join();
             });

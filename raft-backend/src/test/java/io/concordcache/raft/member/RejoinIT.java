@@ -51,7 +51,7 @@ class RejoinIT {
         cluster = LocalCluster.start(ports.subList(0, 3), settings -> TcpProxy.behindProxy(settings, ports));
         cluster.stop("m3");
         Disks.delete(cluster.directory("m3"));
-        var unused = TextCache.create(cluster.store("m1"));
+        var _ = TextCache.create(cluster.store("m1"));
         proxies.forEach(proxy -> proxy.holdNewGrpcConnections(release));
     }
 

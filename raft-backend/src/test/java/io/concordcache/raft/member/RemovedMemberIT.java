@@ -67,7 +67,7 @@ class RemovedMemberIT extends FilesFixture {
             store.admin().addMember(Member.parse(args[2]));
             Thread delayed = updater.join();
             long committed = server.commitIndex();
-            var unused = LocalCluster.inBackground(() -> {
+            var _ = LocalCluster.inBackground(() -> {
                 TextCache.put(store, cache, "k", "v");
                 return true;
             });
@@ -84,7 +84,7 @@ class RemovedMemberIT extends FilesFixture {
             }
             delayed.join(5_000); // the JDK stops logging at SIGTERM
             System.out.println("removed");
-            var unusedToo = System.in.read();
+            var _ = System.in.read();
         }
 
         private static boolean isWaitingForTheUpdater() {

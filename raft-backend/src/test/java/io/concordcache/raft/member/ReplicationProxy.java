@@ -103,7 +103,7 @@ final class ReplicationProxy implements AutoCloseable {
                                 Arrays.copyOfRange(frame, HEAD_BYTES, frame.length)))
                         : Fate.DELIVERED;
                 if (fate == Fate.DELIVERED) {
-                    var unused = line.schedule(
+                    var _ = line.schedule(
                             () -> untilClosed(() -> callee.getOutputStream().write(frame)),
                             delay.toNanos(),
                             TimeUnit.NANOSECONDS);

@@ -116,7 +116,7 @@ class ReplyBuffersIT {
     @Test
     void theLargestValueReachesAListenerAndAReader() {
         List<Change> heard = new CopyOnWriteArrayList<>();
-        var unused = client.subscribe(cache, heard::add);
+        var _ = client.subscribe(cache, heard::add);
 
         TextCache.put(client, cache, "k", "a".repeat(2 * MB));
         TextCache.put(client, cache, "k", "b".repeat(2 * MB));

@@ -50,7 +50,7 @@ class ResumedListenersIT {
         final AtomicInteger gaps = new AtomicInteger();
 
         Recorder(CacheStore store, long cache) {
-            var unused = store.subscribe(cache, this);
+            var _ = store.subscribe(cache, this);
         }
 
         @Override
@@ -128,7 +128,7 @@ class ResumedListenersIT {
         try {
             for (Member member : cluster.members()) {
                 cluster.stop(member.id());
-                var unused = cluster.startMember(member);
+                var _ = cluster.startMember(member);
             }
         } finally {
             done.set(true);
@@ -148,7 +148,7 @@ class ResumedListenersIT {
                 .toList();
 
         for (Mutation each : List.of(new Mutation.Put(Bytes.wrap(new byte[5_000]), Expiry.BY_RULE), Mutation.REMOVE)) {
-            var unused = client.executeAll(new Command.Batch(
+            var _ = client.executeAll(new Command.Batch(
                     cache,
                     keys.stream()
                             .map(key -> new Command.Write(cache, key, Condition.ANY, each))

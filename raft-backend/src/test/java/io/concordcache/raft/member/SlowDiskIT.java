@@ -75,7 +75,7 @@ class SlowDiskIT {
                 CompletableFuture<?> writes = CompletableFuture.allOf(write(client, cache), write(follower, cache));
                 await().atMost(TIMEOUT).until(() -> {
                     for (Member member : cluster.members()) { // new entries keep arriving
-                        var unused = others.call(member, new Request.Append(LogEntry.registration(0), ""), TIMEOUT);
+                        var _ = others.call(member, new Request.Append(LogEntry.registration(0), ""), TIMEOUT);
                     }
                     return writes.isDone();
                 });

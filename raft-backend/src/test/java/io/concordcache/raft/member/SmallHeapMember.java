@@ -41,7 +41,7 @@ final class SmallHeapMember {
         MemberStore store = MemberStore.start(MemberSettings.member(
                 Durability.DISK, Path.of(args[0]), new ClusterSettings(members.get(2), members, false)));
         long cache = Objects.requireNonNull(store.cache("c")).id();
-        var unused = store.subscribe(cache, new ChangeListener() {
+        var _ = store.subscribe(cache, new ChangeListener() {
             @Override
             public void changed(Change change) {}
 

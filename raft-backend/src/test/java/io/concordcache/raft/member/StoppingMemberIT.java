@@ -51,7 +51,7 @@ class StoppingMemberIT {
 
     private static void awaitHit(EntryReader reader) {
         await().atMost(Duration.ofSeconds(20)).until(() -> {
-            var unused = reader.get(TextCache.bytes("k"), ReadLevel.LINEARIZABLE);
+            var _ = reader.get(TextCache.bytes("k"), ReadLevel.LINEARIZABLE);
             return reader.isLocal(TextCache.bytes("k"));
         });
     }

@@ -30,7 +30,7 @@ public final class TextCache {
     }
 
     public static void put(CacheStore store, long cache, String key, String value) {
-        var unused = store.execute(write(cache, key, value));
+        var _ = store.execute(write(cache, key, value));
     }
 
     private static Command.Write write(long cache, String key, String value) {

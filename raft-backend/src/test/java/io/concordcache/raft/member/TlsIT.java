@@ -105,7 +105,7 @@ class TlsIT {
                 : info.id();
         Bytes key = bytes("key");
         String value = String.valueOf(System.nanoTime());
-        var unused = store.execute(
+        var _ = store.execute(
                 new Command.Write(cache, key, Condition.ANY, new Mutation.Put(bytes(value), Expiry.BY_RULE)));
         assertThat(store.get(cache, key, ReadLevel.LINEARIZABLE).value()).isEqualTo(bytes(value));
     }

@@ -63,7 +63,7 @@ class UsersFilesIT extends FilesFixture {
         List<Path> found = write("monday.gz.part", "monday.gz.merged.part");
 
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
-            var unused = Backup.take(store, directory().resolve("monday.gz"), bytes -> {});
+            var _ = Backup.take(store, directory().resolve("monday.gz"), bytes -> {});
         }
 
         assertThat(found).allSatisfy(file -> assertThat(file).hasContent(CONTENT));

@@ -41,7 +41,7 @@ class MembershipDeciderTest {
         ProbeResults peers = peers(
                 answer(A.nextIncarnation(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
 
-        var unused = policy.decide(peers, false, 0);
+        var _ = policy.decide(peers, false, 0);
         assertThat(((Decision.Wait) policy.decide(peers, false, 60 * SECOND)).problem())
                 .endsWith("concord members recover --servers d:1");
     }
@@ -49,7 +49,7 @@ class MembershipDeciderTest {
     @Test
     void aRecoveryWaitsForASurvivorThatMayBeRecoveringItself() {
         MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
-        var unused = policy.decide(peers(answer(A).in(0, THREE, D), answer(D).in(0, THREE, D)), true, 0);
+        var _ = policy.decide(peers(answer(A).in(0, THREE, D), answer(D).in(0, THREE, D)), true, 0);
         ProbeResults alone = peers(answer(A).in(0, THREE, D));
 
         assertThat(policy.awaitsSurvivor(alone, 9 * SECOND)).isTrue();

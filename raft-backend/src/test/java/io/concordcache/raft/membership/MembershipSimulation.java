@@ -323,7 +323,7 @@ final class MembershipSimulation {
             }
             case 8 -> {
                 if (host.problem().contains("members recover")) {
-                    var unused = recover(host);
+                    var _ = recover(host);
                 }
             }
             case 9 -> breakPromise(host);
@@ -446,7 +446,7 @@ final class MembershipSimulation {
                 throw new Violation(hasRecovered ? Kind.RECOVERY_FAILED : Kind.STUCK_IN_SILENCE, state());
             } else if (!serves && advising != null && round % 2 == 1) {
                 hasRecovered = true;
-                var unused = recover(advising);
+                var _ = recover(advising);
                 wanted().forEach(host -> start(host, true));
             } else {
                 failing.forEach(this::followAdvice);

@@ -54,7 +54,7 @@ class MembershipSimulationTest {
                 unannounced.increment();
             } else if (violation != null) {
                 List<String> trace = new ArrayList<>();
-                var unused = run(new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, trace));
+                var _ = run(new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, trace));
                 throw new AssertionError(
                         "seed " + seed + ": " + violation.getMessage() + "\n" + String.join("\n", trace));
             }

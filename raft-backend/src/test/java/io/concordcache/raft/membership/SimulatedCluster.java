@@ -46,7 +46,7 @@ final class SimulatedCluster {
             if (member.isPaused) {
                 member.leadsSince = network.now;
             } else if (network.members.contains(member)) {
-                var unused = raft.read(member);
+                var _ = raft.read(member);
                 raft.step(member);
                 monitor(member);
             }
@@ -253,7 +253,7 @@ final class SimulatedCluster {
                 member.self(),
                 known -> answering.contains(known.id()));
         if (outcome instanceof AdmissionPolicy.Admitted admitted) {
-            var unused = raft.change(leader, admitted.next());
+            var _ = raft.change(leader, admitted.next());
             return null;
         }
         return ((AdmissionPolicy.Refused) outcome).why();

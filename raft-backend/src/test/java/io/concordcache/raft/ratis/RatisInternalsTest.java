@@ -203,7 +203,7 @@ class RatisInternalsTest {
         assertThat(((Map<?, ?>) levels.get(null)).keySet().stream().map(String::valueOf))
                 .contains(RaftServer.Division.LOG.getName(), JmxRegister.class.getName());
 
-        var unused = Class.forName(GrpcService.class.getName());
+        var _ = Class.forName(GrpcService.class.getName());
         Field connections = Class.forName(NettyServerBuilder.class.getPackageName() + ".NettyServerTransport")
                 .getDeclaredField("connectionLog");
         connections.setAccessible(true);

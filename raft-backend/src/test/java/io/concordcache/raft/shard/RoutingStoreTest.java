@@ -277,7 +277,7 @@ class RoutingStoreTest {
             shards.admin().remove("b");
             shards.beforeStep(step -> {
                 if (step instanceof ShardCommand.SetTopology) { // b has no partition, but is still in the topology
-                    var unused = cache.store().directory().readAll(Duration.ofSeconds(5));
+                    var _ = cache.store().directory().readAll(Duration.ofSeconds(5));
                     keys().forEach(key -> reader.get(key, ReadLevel.LINEARIZABLE));
                 }
             });

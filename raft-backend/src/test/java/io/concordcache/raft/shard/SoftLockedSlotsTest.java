@@ -44,7 +44,7 @@ class SoftLockedSlotsTest {
 
     private long storedLoads() {
         shards.tick();
-        var unused = client.getAll(cache, KEYS, ReadLevel.LINEARIZABLE);
+        var _ = client.getAll(cache, KEYS, ReadLevel.LINEARIZABLE);
         Condition guard = new Condition.AbsentSince(client.loadStamp(cache, 0));
         return KEYS.stream()
                 .filter(key -> client.execute(

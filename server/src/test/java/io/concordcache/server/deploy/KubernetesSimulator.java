@@ -156,7 +156,7 @@ final class KubernetesSimulator implements AutoCloseable {
                 .entrySet()
                 .containsAll(service.getSpec().getSelector().entrySet());
         String name = of.getMetadata().getName() + "-" + Integer.toHexString(1_000_000 + used);
-        var unused = start(
+        var _ = start(
                 name,
                 "",
                 selected ? service.getMetadata().getName() : "",

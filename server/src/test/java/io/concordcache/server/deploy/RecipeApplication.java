@@ -29,7 +29,7 @@ final class RecipeApplication {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> hosts.getAll(HOSTS).size() == HOSTS.size());
             System.out.println(READY);
-            var unused = System.in.readAllBytes();
+            var _ = System.in.readAllBytes();
         }
     }
 }

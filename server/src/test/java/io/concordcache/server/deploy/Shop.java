@@ -87,7 +87,7 @@ final class Shop {
         AtomicBoolean ended = new AtomicBoolean();
         Thread input = new Thread(() -> {
             try {
-                var unused = System.in.readAllBytes();
+                var _ = System.in.readAllBytes();
             } catch (IOException e) {
                 // it has exited too
             }

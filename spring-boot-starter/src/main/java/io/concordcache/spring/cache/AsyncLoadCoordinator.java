@@ -60,7 +60,7 @@ final class AsyncLoadCoordinator {
     static <T extends @Nullable Object> CompletableFuture<T> compose(
             Executor executor, Supplier<CompletableFuture<T>> step) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = CompletableFuture.completedFuture(true)
+        var _ = CompletableFuture.completedFuture(true)
                 .thenComposeAsync(started -> step.get(), executor)
                 .whenComplete((value, failure) -> {
                     if (failure == null) {

@@ -103,7 +103,7 @@ public final class CacheSetup {
 
     private void createUnlessFull(CacheManager manager, String name) {
         try {
-            var unused = manager.createCache(name, configuration());
+            var _ = manager.createCache(name, configuration());
         } catch (CacheRejectedException e) {
             if (!CacheRejectedException.isStoreFull(e)) { // otherwise a later use creates it
                 throw e;
@@ -124,7 +124,7 @@ public final class CacheSetup {
             }
             CacheStore store = manager.store();
             pending = () -> runLate(manager, customizers);
-            var unused = store.onOutageChange(() -> completeInBackground(store));
+            var _ = store.onOutageChange(() -> completeInBackground(store));
             completeInBackground(store);
         }
     }
@@ -144,7 +144,7 @@ public final class CacheSetup {
 
     private void completeInBackground(CacheStore store) {
         if (pending != null && store.outage() == null) {
-            var unused = CompletableFuture.runAsync(this::complete, task -> new Thread(task, "concord-setup").start())
+            var _ = CompletableFuture.runAsync(this::complete, task -> new Thread(task, "concord-setup").start())
                     .exceptionally(failure -> {
                         LOG.warn("The application's caches could not be set up; their next use retries", failure);
                         return null;

@@ -292,7 +292,7 @@ final class InvocationCacheView implements Cache {
                 pool,
                 EventLoops::offloadingTo,
                 (value, failure) -> storeFailed(key, value, failure)));
-        var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
+        var _ = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
         return AsyncLoadCoordinator.compose(
                 Runnable::run,
                 () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && tolerates(failure, key)

@@ -269,7 +269,7 @@ final class InvocationScope implements AnnotatedCall.Description {
         if (transaction == null && writes != null) {
             transaction = writes.evictionGroup(transactions.coordinator());
         }
-        var unused = transaction == null
+        var _ = transaction == null
                 ? cache.remove(key)
                 : transaction.evict(cache, key, isEarly ? Eviction.ANY_TIME : Eviction.AFTER_WRITES);
     }

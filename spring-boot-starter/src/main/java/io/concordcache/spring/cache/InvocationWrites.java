@@ -172,6 +172,7 @@ final class InvocationWrites implements AsyncType.PendingWrites {
 
     /** A failure is reported once: a publisher may be subscribed again. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public synchronized CompletableFuture<Void> drain() {
         CompletableFuture<Void> queued = writes;
         writes = queued == DONE ? DONE : idle();

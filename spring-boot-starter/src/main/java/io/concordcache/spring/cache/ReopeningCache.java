@@ -48,7 +48,7 @@ final class ReopeningCache extends ForwardingCache<Object, Object> {
     Boolean change(Predicate<ConcordCache<Object, Object>> change) {
         beforeUse.run();
         try {
-            var unused = handle.get();
+            var _ = handle.get();
         } catch (CacheRejectedException e) {
             boolean needsWriter =
                     planned() instanceof CompleteConfiguration<?, ?> complete && complete.isWriteThrough();

@@ -65,7 +65,7 @@ final class ReplicaSources {
         replicated.forEach((source, detector) -> {
             try (Connection connection = source.getConnection()) {
                 // Fetched here, so that an unavailable database costs one timeout.
-                var unused = detector.isReplica(
+                var _ = detector.isReplica(
                         connection instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : connection);
             } catch (SQLException | RuntimeException e) {
                 LOG.debug("The primary database is unknown until the first write", e);

@@ -203,7 +203,7 @@ final class SpringCache extends JCacheCache {
     /** Stores a loaded value, unless the cache was destroyed meanwhile. */
     void store(GuardedLoad load, @Nullable Object value) {
         try {
-            var unused = load.store(toStoreValue(value));
+            var _ = load.store(toStoreValue(value));
         } catch (IllegalStateException e) {
             if (manager.isClosed()) {
                 throw e;
@@ -279,7 +279,7 @@ final class SpringCache extends JCacheCache {
                 && !transactions.isAnnotationPut(getName())
                 && target.mustClearFor(key, true)) {
             clear();
-            var unused = toStoreValue(value); // rejects null if the cache does
+            var _ = toStoreValue(value); // rejects null if the cache does
             return;
         }
         if (transaction != null && transactions.guardsDirectPuts()) {
@@ -290,8 +290,7 @@ final class SpringCache extends JCacheCache {
         if (transaction != null && isTransactionAware.getAsBoolean()) {
             transaction.putAtCommit(target, key, stored);
         } else {
-            var unused =
-                    transactions.coordinator().storeNow(transaction, target, key, () -> target.putDirect(key, stored));
+            var _ = transactions.coordinator().storeNow(transaction, target, key, () -> target.putDirect(key, stored));
         }
     }
 
@@ -299,7 +298,7 @@ final class SpringCache extends JCacheCache {
     void putGuarded(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
         Object stored = beginPut(key, value, transaction);
         if (transaction == null) {
-            var unused = target.putResult(key, stored);
+            var _ = target.putResult(key, stored);
         } else {
             transaction.put(target, key, stored);
         }
@@ -337,7 +336,7 @@ final class SpringCache extends JCacheCache {
         }
         cache.run(opened -> target.recordDirectValue(Providers.access(opened), value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
-        var unused = transactions.coordinator().storeNow(transaction, target, key, () -> {
+        var _ = transactions.coordinator().storeNow(transaction, target, key, () -> {
             present.set(super.putIfAbsent(key, value));
             if (present.get() == null) {
                 cache.run(opened -> target.recordDirectPut(Providers.access(opened), key, value));
@@ -349,7 +348,7 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public void evict(Object key) {
-        var unused = evictIfPresent(key);
+        var _ = evictIfPresent(key);
     }
 
     @Override
@@ -366,7 +365,7 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public void clear() {
-        var unused = remove(null);
+        var _ = remove(null);
     }
 
     @Override

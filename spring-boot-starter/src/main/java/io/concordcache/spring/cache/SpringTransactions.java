@@ -163,7 +163,7 @@ final class SpringTransactions {
             if (!isRefused) {
                 coordinator.afterUnknownOutcome(scope);
             }
-            var unused = scope.complete(false);
+            var _ = scope.complete(false);
         }
     }
 
@@ -344,7 +344,7 @@ final class SpringTransactions {
                 undecided.put(commit, scope);
                 return;
             }
-            var unused = scope.complete(status == STATUS_COMMITTED && !isAborted); // the scope has logged it
+            var _ = scope.complete(status == STATUS_COMMITTED && !isAborted); // the scope has logged it
         }
 
         private void unbind() {

@@ -97,7 +97,7 @@ final class SynchronizedLoad {
     }
 
     private @Nullable Object afterCommit() {
-        var unused = request.awaitCommit();
+        var _ = request.awaitCommit();
         return opened.getVersioned(request.key()).map(Versioned::value).orElse(null);
     }
 

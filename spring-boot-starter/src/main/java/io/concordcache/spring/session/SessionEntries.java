@@ -140,7 +140,7 @@ final class SessionEntries implements AutoCloseable {
         if (now != null) {
             return now;
         }
-        var unused = store().execute(new ControlCommand.CreateCache(CacheDefinition.named(settings.cache())));
+        var _ = store().execute(new ControlCommand.CreateCache(CacheDefinition.named(settings.cache())));
         return lookUp();
     }
 
@@ -236,7 +236,7 @@ final class SessionEntries implements AutoCloseable {
                             Arrays.stream(writes)
                                     .map(each -> each.of(now.cacheId))
                                     .toList()));
-                    var unused = existing(now, outcomes.get(0));
+                    var _ = existing(now, outcomes.get(0));
                     return outcomes;
                 },
                 Collections.nCopies(writes.length, NO_CACHE));
@@ -281,8 +281,8 @@ final class SessionEntries implements AutoCloseable {
         try {
             if (now != null) {
                 Command.Write command = write.of(now.cacheId);
-                var unused = store().submit(command).thenRun(() -> {
-                    var unusedRead = now.reader.getAllAsync(List.of(command.key()), ReadLevel.LINEARIZABLE);
+                var _ = store().submit(command).thenRun(() -> {
+                    var _ = now.reader.getAllAsync(List.of(command.key()), ReadLevel.LINEARIZABLE);
                 });
             }
         } catch (StoreException e) {

@@ -58,7 +58,7 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
     public void changed(Change change) {
         switch (change.kind()) {
             case CREATED, REMOVED, EXPIRED, EVICTED -> {
-                var unused = queue().add(change);
+                var _ = queue().add(change);
                 deliverSoon();
             }
             case DESTROYED -> onPossibleLoss.run();

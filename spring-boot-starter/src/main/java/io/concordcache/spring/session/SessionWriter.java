@@ -195,7 +195,7 @@ final class SessionWriter implements ConcordSession.Listener {
     private void discardCopy(String id) {
         if (entries.get(id) != null) {
             Mutation blank = new Mutation.Put(new SessionValue.Ids(Set.of()).toBytes(), Expiry.after(0));
-            var unused = entries.write(new Write(id, Condition.ANY, blank));
+            var _ = entries.write(new Write(id, Condition.ANY, blank));
         }
     }
 

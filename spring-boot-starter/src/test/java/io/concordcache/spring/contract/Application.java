@@ -114,7 +114,7 @@ final class Application implements AutoCloseable {
     /** Reads until the node has noticed that it has no quorum. */
     void awaitOutage() {
         eventually(() -> {
-            var unused = catchThrowable(() -> store().checkLinearizableRead(store().operationTimeout()));
+            var _ = catchThrowable(() -> store().checkLinearizableRead(store().operationTimeout()));
             assertThat(store().outage()).as("outage").isNotNull();
         });
     }

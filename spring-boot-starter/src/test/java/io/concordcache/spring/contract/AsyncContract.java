@@ -137,8 +137,8 @@ interface AsyncContract extends Contract {
     default void aMonoWithoutASubscriberChangesNothing() {
         String key = newKey();
         application().read(Style.MONO, key, "first");
-        var unusedPut = methods().putMono(key, () -> Mono.just("put"));
-        var unusedEviction = methods().evictMono(key, () -> Mono.just("evicted"));
+        var _ = methods().putMono(key, () -> Mono.just("put"));
+        var _ = methods().evictMono(key, () -> Mono.just("evicted"));
         assertThat(application().read(Style.MONO, key, "second")).isEqualTo("first");
     }
 

@@ -219,7 +219,7 @@ class RecoveryTest {
             CacheHandle<Object, Object> handle = new CacheHandle<>(manager, "shared", MutableConfiguration::new);
             client.bean(CacheSetup.class).runWhenAvailable(manager, caches -> {
                 if (!opened.isDone()) {
-                    var unused = handle.get();
+                    var _ = handle.get();
                     opened.complete(null);
                 }
                 caches.createCache("shared", new MutableConfiguration<>().setManagementEnabled(true));

@@ -184,7 +184,7 @@ class StoredResultsTest {
             Customer customer = new Customer(1, new Customer(2, "admin"));
             assertThat(readers()).allSatisfy(reader -> {
                 String key = newKey();
-                var unused = reader.apply(key, () -> customer);
+                var _ = reader.apply(key, () -> customer);
                 for (int i = 0; i < 4; i++) {
                     assertThat(reader.apply(key, () -> "miss"))
                             .isNotSameAs(customer)

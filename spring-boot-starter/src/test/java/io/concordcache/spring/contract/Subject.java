@@ -48,7 +48,7 @@ record Subject(Application application, Application transactionAware, boolean is
         // Only the asynchronous mode has retrieve(). This executor keeps its synchronous loads on the calling thread.
         manager.setCaffeine(Caffeine.newBuilder().executor(Runnable::run).recordStats());
         manager.setAsyncCacheMode(true);
-        var unused = manager.getCache("values"); // Actuator binds the caches that exist at the start
+        var _ = manager.getCache("values"); // Actuator binds the caches that exist at the start
         return manager;
     }
 

@@ -366,7 +366,7 @@ class ReplicaTest {
 
             JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(real, true));
             jdbc.execute("set local statement_timeout = 0");
-            var unused = new ReplicaDetector().isReplica(older);
+            var _ = new ReplicaDetector().isReplica(older);
             jdbc.execute("set transaction isolation level read committed"); // fails after a snapshot
             assertThat(new ReplicaDetector().role(older, ProbePoint.ANY_TIME))
                     .isEqualTo(isStandby ? ServerRole.UNKNOWN : ServerRole.PRIMARY);

@@ -52,7 +52,7 @@ abstract class ClusterSessionsContract extends SessionRepositoryContract {
     @Override
     void cleanUp() {
         store().caches().forEach(cache -> {
-            var unused = store().execute(new ControlCommand.DestroyCache(cache.id()));
+            var _ = store().execute(new ControlCommand.DestroyCache(cache.id()));
         });
     }
 

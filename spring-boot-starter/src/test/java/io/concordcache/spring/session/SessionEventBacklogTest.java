@@ -31,7 +31,7 @@ class SessionEventBacklogTest {
             cache.registerCacheEntryListener(
                     new MutableCacheEntryListenerConfiguration<>(() -> blocked, null, false, false));
             sessions.open("c", store);
-            var unused = store.subscribe(store.cache("c").id(), sessions);
+            var _ = store.subscribe(store.cache("c").id(), sessions);
             byte[] value = new byte[100_000];
             new Random(1).nextBytes(value);
 

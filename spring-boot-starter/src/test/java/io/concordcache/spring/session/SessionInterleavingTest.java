@@ -257,7 +257,7 @@ class SessionInterleavingTest {
                 }
                 if (flushes) {
                     out.flushBuffer(); // the filter saves now, and again at the end
-                    var unused = receive();
+                    var _ = receive();
                     pause();
                     checkUser(session.getAttribute(USER));
                     if (action != Action.READ) {

@@ -122,7 +122,7 @@ class SessionRecoveryTest {
     }
 
     private static void destroy(CacheStore store) {
-        var unused = store.execute(new ControlCommand.DestroyCache(
+        var _ = store.execute(new ControlCommand.DestroyCache(
                 requireNonNull(store.cache(CACHE)).id()));
     }
 
@@ -131,7 +131,7 @@ class SessionRecoveryTest {
         try (ConcordSessionRepository other = Repositories.open(store, event -> {})) {
             String id = newSession(repository);
             Path backup = directory.resolve("backup.gz");
-            var unused = Backup.take(store, backup, bytes -> {});
+            var _ = Backup.take(store, backup, bytes -> {});
             destroy(store);
             assertWorks(context, other);
 

@@ -509,7 +509,7 @@ abstract class SessionRepositoryContract {
         ConcordSession session = saved();
         long id = Objects.requireNonNull(store().cache(SessionSettings.DEFAULT_CACHE))
                 .id();
-        var unused = store().execute(new ControlCommand.DestroyCache(id));
+        var _ = store().execute(new ControlCommand.DestroyCache(id));
         assertThat(repository.findById(session.getId())).isNull();
         assertThat(found(saved("a", "1")).<String>getAttribute("a")).isEqualTo("1");
     }

@@ -156,7 +156,7 @@ class ThreeMembersTest {
         CacheStore store = MEMBERS.get(0).store();
         long id = Objects.requireNonNull(store.cache(SessionSettings.DEFAULT_CACHE))
                 .id();
-        var unused = store.execute(new ControlCommand.DestroyCache(id));
+        var _ = store.execute(new ControlCommand.DestroyCache(id));
         Set<String> ids = ConcurrentHashMap.newKeySet();
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             ConcordSession session = INSTANCES.get(0).createSession();

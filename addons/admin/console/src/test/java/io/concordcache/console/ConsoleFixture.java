@@ -70,7 +70,7 @@ abstract class ConsoleFixture extends BrowserFixture {
         var cleared = store.execute(new Command.Clear(id));
         assertThat(cleared.held()).isTrue();
         for (int i = 0; i < entries; i++) {
-            var unused = store.execute(new Command.Write(
+            var _ = store.execute(new Command.Write(
                     id,
                     EntryText.key(EntryText.KeyType.STRING, name + "-" + i),
                     Condition.ANY,
@@ -83,7 +83,7 @@ abstract class ConsoleFixture extends BrowserFixture {
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(0))))) {
             long id = client.cache(name).id();
             for (int i = 0; i < hits + misses; i++) {
-                var unused = client.get(
+                var _ = client.get(
                         id,
                         EntryText.key(EntryText.KeyType.STRING, i < hits ? name + "-0" : "none-" + i),
                         ReadLevel.EVENTUAL);
@@ -97,7 +97,7 @@ abstract class ConsoleFixture extends BrowserFixture {
         assertThat(cache(name, 40)).isPositive();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))))) {
             RoleUses.of(client).add(() -> List.of(roles)).close();
-            var unused = client.countUse(name, () -> new CacheUse(use));
+            var _ = client.countUse(name, () -> new CacheUse(use));
             page.waitForCondition(() -> cluster.store("a").admin().status().members().stream()
                     .anyMatch(member -> use.equals(member.regions().get(name))));
             // Roles follow in a report of their own, which closing the client could cut off.

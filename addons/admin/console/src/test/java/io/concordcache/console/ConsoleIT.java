@@ -85,7 +85,7 @@ class ConsoleIT extends ConsoleFixture {
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))));
                 EntryReader reader = client.reader(id, new NearBounds(10, Duration.ofSeconds(1)))) {
             page.waitForCondition(() -> {
-                var unused = reader.get(EntryText.key(EntryText.KeyType.STRING, "held-0"), ReadLevel.LINEARIZABLE);
+                var _ = reader.get(EntryText.key(EntryText.KeyType.STRING, "held-0"), ReadLevel.LINEARIZABLE);
                 return Stream.of("Connected clients", "Active leases", "Cached keys", "Unacknowledged invalidations")
                         .map(head ->
                                 served.locator("td[data-label='" + head + "']").textContent())
@@ -108,7 +108,7 @@ class ConsoleIT extends ConsoleFixture {
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))));
                 EntryReader reader = client.reader(id, new NearBounds(10, Duration.ofSeconds(1)))) {
             page.waitForCondition(() -> {
-                var unused = reader.get(key, ReadLevel.LINEARIZABLE);
+                var _ = reader.get(key, ReadLevel.LINEARIZABLE);
                 reads.increment();
                 return reader.copyHits() > 0
                         && page.locator("#operations-legend").textContent().matches(".*reads [1-9].*");

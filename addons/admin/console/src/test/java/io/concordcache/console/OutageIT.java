@@ -47,7 +47,7 @@ class OutageIT extends BrowserFixture {
             within(page.locator("#health")).hasText(Pattern.compile("not healthy, .*"));
             within(page.locator("#member-rows tr")).hasCount(3);
 
-            var unused = own.startMember(all.get(1));
+            var _ = own.startMember(all.get(1));
             within(state).hasText("Member c does not respond; the others still serve reads and writes.");
 
             port.close();
@@ -65,7 +65,7 @@ class OutageIT extends BrowserFixture {
     void noErrorOutlastsARestartOfAllServers() throws Exception {
         List<Member> all = LocalCluster.freeMembers("a", "b", "c");
         try (LocalCluster own = LocalCluster.start(all)) {
-            var unused = own.store("a").execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
+            var _ = own.store("a").execute(new ControlCommand.CreateCache(CacheDefinition.named("orders")));
             InetSocketAddress address;
             try (AdminServer port = AdminServer.start(own.store("a"), AdminSettings.of(anyPort(), null, access))) {
                 address = port.address();

@@ -141,7 +141,7 @@ class RegionsIT extends ConsoleFixture {
 
     private static void useRoles(MemberStore store, RoleUse... roles) {
         for (RoleUse role : roles) {
-            var unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(role.cacheName())));
+            var _ = store.execute(new ControlCommand.CreateCache(CacheDefinition.named(role.cacheName())));
             RegionUse use = new RegionUse(role.hits(), 0, role.totalMisses(), 0, 0);
             store.countUse(role.cacheName(), () -> new CacheUse(use)).close();
             RoleUses.of(store).add(() -> List.of(role)).close();

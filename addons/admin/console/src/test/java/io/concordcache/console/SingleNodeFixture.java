@@ -58,12 +58,12 @@ abstract class SingleNodeFixture extends BrowserFixture {
                 .mapToObj(i -> write(id, "k%03d".formatted(i), name + " " + i, Expiry.BY_RULE))
                 .toList();
         if (entries > 0) {
-            var unused = store.executeAll(new Command.Batch(id, writes));
+            var _ = store.executeAll(new Command.Batch(id, writes));
         }
     }
 
     void destroyCache(String name) {
-        var unused = store.execute(new ControlCommand.DestroyCache(id(name)));
+        var _ = store.execute(new ControlCommand.DestroyCache(id(name)));
     }
 
     long id(String cache) {
@@ -77,11 +77,11 @@ abstract class SingleNodeFixture extends BrowserFixture {
 
     /** Stores an entry for ten minutes, which is not the cache's TTL. */
     void put(String cache, String key, Object value) {
-        var unused = store.execute(write(id(cache), key, value, Expiry.after(600_000)));
+        var _ = store.execute(write(id(cache), key, value, Expiry.after(600_000)));
     }
 
     void expire(String cache, String key) {
-        var unused = store.execute(
+        var _ = store.execute(
                 new Command.Write(id(cache), EntryText.value(key), Condition.ANY, new Mutation.Touch(Expiry.after(0))));
     }
 

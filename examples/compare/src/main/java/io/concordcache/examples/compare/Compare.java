@@ -104,7 +104,7 @@ public final class Compare {
     private static Answer answer(Case question, SessionFactory writer, SessionFactory reader) {
         reader.getStatistics().clear();
         for (int i = 0; i < READS; i++) {
-            var unused = reader.fromTransaction(question.read);
+            var _ = reader.fromTransaction(question.read);
         }
         long statements = reader.getStatistics().getPrepareStatementCount();
         writer.inTransaction(question.write);

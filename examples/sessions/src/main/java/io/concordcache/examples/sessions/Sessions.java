@@ -37,7 +37,7 @@ public final class Sessions {
 
     /** Runs the example. */
     public static void main(String[] args) throws Exception {
-        var unused = show(System.out, Measure.SAVES);
+        var _ = show(System.out, Measure.SAVES);
         System.exit(0); // HTTP client threads may still be running
     }
 

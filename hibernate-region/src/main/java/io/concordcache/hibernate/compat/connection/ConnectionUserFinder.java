@@ -206,6 +206,7 @@ final class ConnectionUserFinder implements SessionEventListener {
     }
 
     /** A child session does not tell this one when its statement executes. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     void beforeSelect(SharedSessionContractImplementor selecting, boolean isLoader) {
         next = Next.SELECT;
         isLoaderUnprepared = isLoader && selecting == session;

@@ -91,7 +91,7 @@ public final class ObservedConnection implements LogicalConnectionImplementor {
     /** Hibernate 6.6 lacks it. */
     @Override
     public void markRollbackOnly() {
-        var unused = Coupling.MARK_ROLLBACK_ONLY.getOrNull(target);
+        var _ = Coupling.MARK_ROLLBACK_ONLY.getOrNull(target);
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
         for (int i = 0; i < types.length; i++) {
             if (values[i] instanceof PersistentCollection<?> collection
                     && entities.getCollectionEntry(collection) != null) {
-                var unused = Coupling.COLLECTION_READ_ONLY.getOrNull(
+                var _ = Coupling.COLLECTION_READ_ONLY.getOrNull(
                         entities.getCollectionEntry(collection), true, collection);
             } else if (types[i] instanceof ComponentType embeddable
                     && embeddable.getReturnedClass().isInstance(values[i])) {

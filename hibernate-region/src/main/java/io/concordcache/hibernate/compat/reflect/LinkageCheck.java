@@ -67,7 +67,7 @@ public final class LinkageCheck {
             if (!isMethod) {
                 lookup.findGetter(type, member.name(), signature.returnType());
             } else if (member.name().equals("<init>")) {
-                var unused = type.getDeclaredConstructor(signature.parameterArray());
+                var _ = type.getDeclaredConstructor(signature.parameterArray());
             } else {
                 lookup.findStatic(type, member.name(), signature);
             }

@@ -17,7 +17,7 @@ public final class Proxies {
     public record Invocation(Object target, Method method, Object @Nullable [] arguments) {
         @Nullable
         public Object proceed() throws Throwable {
-            var unused = method.trySetAccessible(); // or each call walks the stack to check its caller
+            var _ = method.trySetAccessible(); // or each call walks the stack to check its caller
             try {
                 return method.invoke(target, arguments);
             } catch (InvocationTargetException e) {

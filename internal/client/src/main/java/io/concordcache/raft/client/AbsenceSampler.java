@@ -31,7 +31,7 @@ final class AbsenceSampler {
     Change.@Nullable Kind causeOf(Bytes prefix, Bytes key) {
         Series series = byPrefix.computeIfAbsent(prefix, first -> new Series());
         if (series.keys.incrementAndGet() % INTERVAL == 0) {
-            var unused = member.apply(key)
+            var _ = member.apply(key)
                     .whenComplete((response, failure) ->
                             series.lastCause = response instanceof Response.AbsenceCause known ? known.cause() : null);
         }

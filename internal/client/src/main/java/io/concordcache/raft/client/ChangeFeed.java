@@ -320,7 +320,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     }
 
     private void observeTime(long millis) {
-        var unused = servers.runIfSameLog(logGeneration, () -> reads.clock().observed(millis));
+        var _ = servers.runIfSameLog(logGeneration, () -> reads.clock().observed(millis));
     }
 
     private void notifyListener(boolean missed, List<Change> changes, long index) {
@@ -346,7 +346,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     }
 
     private void advance(Source from, long index) {
-        var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(index));
+        var _ = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(index));
         delivered.advanceTo(index);
         if (source == null && !ended) {
             source = from;
@@ -372,8 +372,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         }
         watchdog.setExcused(true); // the lag is not the member's
         try {
-            var unused =
-                    context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // the store is closing
         }
@@ -423,14 +422,14 @@ final class ChangeFeed implements CacheStore.Subscription {
         interruptedBefore = opened.isDone();
         try {
             if (isRejected && failure == null) {
-                var unused = context.scheduler.schedule(this::open, REJECTED_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = context.scheduler.schedule(this::open, REJECTED_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             }
             // It writes to sockets, and this may be a reader thread.
             context.scheduler.execute(() -> servers.streamFailed(asked));
             long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;
             int pauses = failure == null && cursor != null ? PAUSES_AFTER_REFUSAL : 1;
-            var unused = context.scheduler.schedule(() -> reopen(pauses - 1), pause, TimeUnit.MILLISECONDS);
+            var _ = context.scheduler.schedule(() -> reopen(pauses - 1), pause, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             ended = true; // the store is closing
         }
@@ -439,8 +438,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** Opens the stream when the outage has ended, or after this many further pauses. */
     private void reopen(int pauses) {
         if (pauses > 0 && servers.isInOutage()) {
-            var unused =
-                    context.scheduler.schedule(() -> reopen(pauses - 1), OUTAGE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = context.scheduler.schedule(() -> reopen(pauses - 1), OUTAGE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             open();
         }

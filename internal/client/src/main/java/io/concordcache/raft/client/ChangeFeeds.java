@@ -63,7 +63,7 @@ final class ChangeFeeds {
         if (!all.isEmpty() && looking.compareAndSet(false, true)) {
             int intervals = all.stream().allMatch(ChangeFeed::isPassive) ? CHECKS_PER_PROBE : 1;
             try {
-                var unused = scheduler.schedule(
+                var _ = scheduler.schedule(
                         () -> checkFeeds(intervals), intervals * ChangeFeed.CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
@@ -141,7 +141,7 @@ final class ChangeFeeds {
         checkAvailable.run();
         ChangeFeed feed = open(cacheId, listener, null);
         try {
-            var unused = CircuitBreaker.poll(feed.opened(), timeout.toNanos(), checkAvailable);
+            var _ = CircuitBreaker.poll(feed.opened(), timeout.toNanos(), checkAvailable);
         } catch (StoreUnavailableException e) {
             feed.close();
             throw e;

@@ -136,7 +136,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         if (keepAliveNanos > 0) {
             long delay = Math.max(copies.nanosUntilLeaseRequest(now), (1L + refusals.get()) * BACKOFF_NANOS);
             try {
-                var unused = scheduler.schedule(this::keepAlive, delay, TimeUnit.NANOSECONDS);
+                var _ = scheduler.schedule(this::keepAlive, delay, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
@@ -186,7 +186,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         }
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         lastRequest = done;
-        var unused = request(asked, ask.lease())
+        var _ = request(asked, ask.lease())
                 .exceptionally(failure -> new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", failure.toString()))
                 .thenCompose(response -> onLeaseResponse(asked, ask, response))
                 .whenComplete((nothing, failure) -> done.complete(null));
@@ -290,7 +290,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     }
 
     private void acknowledge(Member from, Response.Invalidate drop, boolean served) {
-        var unused = host.call(from, new Request.InvalidationAck(drop.lease(), drop.number(), served), TIMEOUT);
+        var _ = host.call(from, new Request.InvalidationAck(drop.lease(), drop.number(), served), TIMEOUT);
     }
 
     @Override
@@ -309,7 +309,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
         CompletableFuture<?> released = isHeld ? lastRelease : DONE;
         return () -> {
             try {
-                var unused = released.get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = released.get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // the lease will expire
             } catch (InterruptedException e) {

@@ -47,7 +47,7 @@ final class ClientLifecycle {
         try {
             introduce();
             servers.refresh(settings.operationTimeout());
-            var unused = components.catalog.caches(Set.of()); // waits for a quorum
+            var _ = components.catalog.caches(Set.of()); // waits for a quorum
             scheduleMemberRefresh();
             moveToLeader();
             components.log.started(
@@ -119,7 +119,7 @@ final class ClientLifecycle {
     private void moveToLeader() {
         LeaderPreference preference = components.leaderPreference;
         if (preference != null) {
-            var unused = preference
+            var _ = preference
                     .start()
                     .copy()
                     .completeOnTimeout(null, FIRST_MOVE_MILLIS, TimeUnit.MILLISECONDS)
@@ -129,8 +129,7 @@ final class ClientLifecycle {
 
     private void scheduleMemberRefresh() {
         long each = ServerPool.REFRESH_INTERVAL.toMillis();
-        var unused =
-                components.scheduler.scheduleWithFixedDelay(this::refreshMembers, each, each, TimeUnit.MILLISECONDS);
+        var _ = components.scheduler.scheduleWithFixedDelay(this::refreshMembers, each, each, TimeUnit.MILLISECONDS);
     }
 
     /** An idle client refreshes less often, but before its list is {@link ServerPool#STALE}. A lost connection still refreshes it at once. */
@@ -138,7 +137,7 @@ final class ClientLifecycle {
         introduce(); // a certificate may have been renewed
         long idle = components.counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
-            var unused = servers.refreshAsync(components.usageReporter.nextProbe())
+            var _ = servers.refreshAsync(components.usageReporter.nextProbe())
                     .thenAcceptAsync(components.usageReporter::report, components.scheduler);
         }
         if (components.leaderPreference != null) {

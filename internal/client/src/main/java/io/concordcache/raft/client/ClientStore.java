@@ -263,7 +263,7 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     /** Leaves time to fail over to a second member, as a read would. */
     @Override
     public void checkLinearizableRead(Duration timeout) {
-        var unused = servers.read(new Request.Fence(), ReadLevel.LINEARIZABLE, timeout, timeout.dividedBy(2));
+        var _ = servers.read(new Request.Fence(), ReadLevel.LINEARIZABLE, timeout, timeout.dividedBy(2));
     }
 
     @Override

@@ -115,7 +115,7 @@ final class HitReporter {
             return;
         }
         try {
-            var unused = scheduler.schedule(
+            var _ = scheduler.schedule(
                     () -> {
                         pending.set(false);
                         task.run();
@@ -160,7 +160,7 @@ final class HitReporter {
     private synchronized Map<Long, List<Bytes>> drain() {
         Map<Long, List<Bytes>> keys = new HashMap<>();
         for (Recorder recorder : recorders) {
-            var unused = recorder.keys.drain(
+            var _ = recorder.keys.drain(
                     Integer.MAX_VALUE, keys.computeIfAbsent(recorder.cacheId, id -> new ArrayList<>())::add);
             recorder.blocks.set(0);
         }

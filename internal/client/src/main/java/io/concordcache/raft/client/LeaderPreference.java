@@ -53,12 +53,12 @@ final class LeaderPreference {
             isDue = policy.tick(leader);
         }
         if (isDue) {
-            var unused = ask(leader);
+            var _ = ask(leader);
         }
     }
 
     void onDisconnect(Member member) {
-        var unused = admittedAt.updateAndGet(address -> member.address().equals(address) ? null : address);
+        var _ = admittedAt.updateAndGet(address -> member.address().equals(address) ? null : address);
     }
 
     private CompletableFuture<?> ask(@Nullable Member leader) {

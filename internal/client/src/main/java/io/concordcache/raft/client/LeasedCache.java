@@ -111,7 +111,7 @@ final class LeasedCache {
                 batcher.submit(read.request()).<@Nullable List<@Nullable Entry>>thenApply(read::complete);
         if (wanted < keys.size()) {
             revalidations.put(read, new Revalidation(new HashSet<>(keys), entries));
-            var unused = entries.whenComplete((found, failure) -> {
+            var _ = entries.whenComplete((found, failure) -> {
                 revalidations.remove(read);
                 if (found == null) {
                     view.rescan();
@@ -124,13 +124,13 @@ final class LeasedCache {
     /** Revalidates the entries of these keys in the background. */
     void revalidate(List<Bytes> keys) {
         if (!keys.isEmpty() && revalidations.size() < MAX_REVALIDATIONS) {
-            var unused = read(keys, 0);
+            var _ = read(keys, 0);
         }
     }
 
     /** Revalidates entries with the read that the member has made after their write. */
     void revalidated(Request.ConditionalRead sent, long sequence, @Nullable ReadResult result) {
-        var unused = new LeasedRead(cacheId, view, sent.keys(), 0, key -> view.beginAfter(key, sent.lease(), sequence))
+        var _ = new LeasedRead(cacheId, view, sent.keys(), 0, key -> view.beginAfter(key, sent.lease(), sequence))
                 .complete(result);
     }
 

@@ -138,7 +138,7 @@ final class NearCacheReader implements EntryReader {
     private List<@Nullable Entry> readThrough(LeasedCache cache, List<Bytes> keys) {
         long began = System.nanoTime();
         servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
-        var unused = joined.await(cache.prepare(keys), preparationTimeout, began);
+        var _ = joined.await(cache.prepare(keys), preparationTimeout, began);
         List<@Nullable Entry> found =
                 joined.await(cachedOrRead(cache, keys), joined.attemptTimeout(keys.size()), began);
         return found != null ? found : joined.retry(cacheId, keys, began);
@@ -325,7 +325,7 @@ final class NearCacheReader implements EntryReader {
     private void send(BoundedStalenessCache.Fence fence) {
         renewFeed();
         Member asked = servers.current();
-        var unused = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
+        var _ = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
             if (response instanceof Response.Entries answer) {
                 copies.onFenceResponse(fence, answer.index());
                 return;

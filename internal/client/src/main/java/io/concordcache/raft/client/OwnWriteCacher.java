@@ -126,7 +126,7 @@ final class OwnWriteCacher {
         if (response instanceof Response.AppendedAndRead both) {
             int i = 0;
             for (Map.Entry<LeasedCache, List<Written>> each : values.entrySet()) {
-                var unused = keep(each.getKey(), each.getValue(), both.appended());
+                var _ = keep(each.getKey(), each.getValue(), both.appended());
                 Response.ConditionalEntries found = both.reads().get(i);
                 each.getKey().revalidated(sent.get(i++), found.sequence(), reads.resultOf(generation, found));
             }

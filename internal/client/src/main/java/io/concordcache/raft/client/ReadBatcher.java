@@ -169,7 +169,7 @@ final class ReadBatcher {
                                 .toList(),
                         together.size(),
                         first.lease());
-        var unused = call(all, batchTimeout).whenComplete((result, failure) -> {
+        var _ = call(all, batchTimeout).whenComplete((result, failure) -> {
             synchronized (waiting) {
                 inFlight--;
             }

@@ -126,8 +126,8 @@ final class ServerPool {
 
     /** Fetches the member list, which may include members that are not configured. Blocks. */
     void refresh(Duration timeout) {
-        var unused = send(new PeerRequest.Probe(null), timeout);
-        var unusedToo = directProbes
+        var _ = send(new PeerRequest.Probe(null), timeout);
+        var _ = directProbes
                 .copy()
                 .completeOnTimeout(null, DIRECT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
@@ -136,7 +136,7 @@ final class ServerPool {
     private void onProbeResponse(long generation, Member asked, Response.ProbeResult here) {
         boolean wasIndirect = indirect;
         List<Member> before = advertised;
-        var unused = runIfSameLog(generation, () -> updateMembers(asked, here, System.nanoTime()));
+        var _ = runIfSameLog(generation, () -> updateMembers(asked, here, System.nanoTime()));
         if (indirect && (!wasIndirect || !before.equals(advertised))) {
             probeAdvertised();
         }
@@ -153,7 +153,7 @@ final class ServerPool {
                             }
                         }))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(probes).whenComplete((all, failure) -> done.complete(null));
+        var _ = CompletableFuture.allOf(probes).whenComplete((all, failure) -> done.complete(null));
     }
 
     /**
@@ -235,7 +235,7 @@ final class ServerPool {
         if (indirect) {
             probeAdvertised();
         } else if (leading != null && isUnreachable(leading)) {
-            var unused = trackProbe(leading, channels.call(leading, new PeerRequest.Probe(null), PROBE_TIMEOUT));
+            var _ = trackProbe(leading, channels.call(leading, new PeerRequest.Probe(null), PROBE_TIMEOUT));
         }
         return answered.thenApply(answer -> asked);
     }
@@ -296,7 +296,7 @@ final class ServerPool {
         Set<Member> others = new LinkedHashSet<>(known);
         others.addAll(named);
         for (Member other : others) {
-            var unused = send(other);
+            var _ = send(other);
         }
     }
 
@@ -388,7 +388,7 @@ final class ServerPool {
     void failOver(Member failed) {
         int now = turn.get();
         if (current().equals(failed)) {
-            var unused = turn.compareAndSet(now, now + stepsToReachable(now));
+            var _ = turn.compareAndSet(now, now + stepsToReachable(now));
         }
         probeAll();
     }

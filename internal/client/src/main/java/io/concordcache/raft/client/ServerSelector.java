@@ -84,7 +84,7 @@ final class ServerSelector {
     private List<Probe> probeAll(Duration timeout) {
         BlockingQueue<Probe> finished = new LinkedBlockingQueue<>();
         for (Member server : settings.servers()) {
-            var unused = channels.call(server, new PeerRequest.Probe(null), timeout)
+            var _ = channels.call(server, new PeerRequest.Probe(null), timeout)
                     .whenComplete((response, failure) -> finished.add(new Probe(
                             server,
                             response instanceof Response.ProbeResult here ? here : null,

@@ -51,6 +51,7 @@ final class StreamWatchdog {
     }
 
     /** Returns whether the stream's index is below the target, and has not advanced since the last check. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     boolean check(@Nullable ResponseStream now, long upTo, long target) {
         Long opening = unansweredSince;
         if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {

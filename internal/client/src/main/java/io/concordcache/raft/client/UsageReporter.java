@@ -50,7 +50,7 @@ final class UsageReporter {
 
     /** Reports to a member that has just responded, so that counts outlast an outage. */
     void report(Member responding) {
-        var unused = send(responding, nextReports());
+        var _ = send(responding, nextReports());
     }
 
     /** Keeps the counts of a short job, and waits only briefly for that. */

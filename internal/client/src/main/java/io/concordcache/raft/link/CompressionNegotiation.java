@@ -86,7 +86,7 @@ final class CompressionNegotiation {
     void await(long millis) {
         if (compression.wanted() != Compression.OFF) {
             try {
-                var unused = agreed.get(millis, TimeUnit.MILLISECONDS);
+                var _ = agreed.get(millis, TimeUnit.MILLISECONDS);
             } catch (TimeoutException | ExecutionException e) {
                 LOG.debug("{} did not respond to the compression request", other, e);
             } catch (InterruptedException e) {

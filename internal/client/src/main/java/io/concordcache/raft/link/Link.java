@@ -316,7 +316,7 @@ public final class Link implements Closeable {
     private void requestCompression() throws IOException {
         ByteBuffer proposal = agreement.request();
         if (proposal != null) {
-            var unused = send(Kind.COMPRESS, 0, proposal);
+            var _ = send(Kind.COMPRESS, 0, proposal);
         }
     }
 
@@ -396,7 +396,7 @@ public final class Link implements Closeable {
         }
         switch (Kind.ALL[kind]) {
             case COMPRESS -> {
-                var unused = send(Kind.COMPRESS_REPLY, 0, agreement.respondTo(plain));
+                var _ = send(Kind.COMPRESS_REPLY, 0, agreement.respondTo(plain));
             }
             case COMPRESS_REPLY -> agreement.onResponse(plain);
             default -> receiver.received(Kind.ALL[kind], id, plain);
@@ -421,7 +421,7 @@ public final class Link implements Closeable {
     /** Sends the peer the reason for closing this link, as a best effort. */
     private IOException refused(String why) {
         try {
-            var unused = send(Kind.FAILURE, REFUSAL, ByteBuffer.wrap(why.getBytes(StandardCharsets.UTF_8)));
+            var _ = send(Kind.FAILURE, REFUSAL, ByteBuffer.wrap(why.getBytes(StandardCharsets.UTF_8)));
             // Closing with unread bytes would reset the connection, and the reason might be lost.
             socket.setSoTimeout((int) DRAIN_MILLIS);
             int unusedBytes = in.read(new byte[BUFFER_BYTES]);

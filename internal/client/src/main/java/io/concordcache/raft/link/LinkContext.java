@@ -76,7 +76,7 @@ record LinkContext(
     /** Sends the token. The member processes later frames after it, so there is no need to await the response. */
     void authenticate(Link link) throws IOException {
         if (token != null) {
-            var unused = link.send(Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
+            var _ = link.send(Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
         }
     }
 

@@ -156,7 +156,7 @@ public final class MemberChannels implements AutoCloseable {
         }
         CompletableFuture<Response> answer =
                 connection(member).call(member, request, span.toSend(), timeout, limit, false);
-        var unused = answer.whenComplete(
+        var _ = answer.whenComplete(
                 (response, failure) -> span.end(response == null ? failure : ResponseMapper.toException(response)));
         return answer;
     }

@@ -109,7 +109,7 @@ final class MemberConnection {
                                 most.minus(EXTENSION).toNanos(),
                                 TimeUnit.NANOSECONDS)
                 : context.timer().schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             if (failure == null) {
                 transferTimeout.onResponse(bytes, System.nanoTime() - call.beganNanos);
             }
@@ -126,7 +126,7 @@ final class MemberConnection {
         Request request = introduction.get();
         if (open != null && request != null) {
             try {
-                var unused = open.send(Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), request));
+                var _ = open.send(Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), request));
             } catch (IOException e) {
                 // the next connection sends it again
             }
@@ -172,7 +172,7 @@ final class MemberConnection {
                 timedOut(call, timeout);
             }
         };
-        var unused = context.timer().schedule(decide, EXTENSION.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = context.timer().schedule(decide, EXTENSION.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static boolean canCommit(Response.ProbeResult here, Call call) {
@@ -230,7 +230,7 @@ final class MemberConnection {
             receiver.source = made;
             context.authenticate(made);
             if (historyListener != null) { // no call has the id 0, so the response is ignored
-                var unused = made.send(
+                var _ = made.send(
                         Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new StreamRequest.WatchHistory()));
             }
             link = made;
@@ -256,7 +256,7 @@ final class MemberConnection {
                 }
             }
             if (wanted && !context.isClosed().getAsBoolean()) {
-                var unused = context.timer().schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = context.timer().schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

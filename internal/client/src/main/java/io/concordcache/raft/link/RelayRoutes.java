@@ -156,7 +156,7 @@ public final class RelayRoutes {
         /** An accepted connection proves nothing behind a proxy. A rejection does, and calls will report it. */
         private void probe(Tunnel tunnel) throws IOException {
             tunnel.handshake(server);
-            var unused = tunnel.call(new PeerRequest.Probe(null));
+            var _ = tunnel.call(new PeerRequest.Probe(null));
         }
     }
 }

@@ -100,7 +100,7 @@ final class StreamConnection implements Link.Receiver {
             Link opened = context.connect(member, home, "concord-streams", this);
             context.authenticate(opened);
             for (Frame frame = nextUnsent(opened); frame != null; frame = nextUnsent(opened)) {
-                var unused = opened.send(Link.Kind.CALL, frame.id, frame.body);
+                var _ = opened.send(Link.Kind.CALL, frame.id, frame.body);
             }
             if (isClosed()) {
                 opened.close();
@@ -132,7 +132,7 @@ final class StreamConnection implements Link.Receiver {
         }
         try {
             if (to != null) {
-                var unused = to.send(Link.Kind.CALL, id, body);
+                var _ = to.send(Link.Kind.CALL, id, body);
             }
         } catch (IOException e) {
             fail(e);
@@ -174,7 +174,7 @@ final class StreamConnection implements Link.Receiver {
     private void schedule(long millis, Runnable task) {
         try {
             if (!isClosed()) {
-                var unused = context.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
+                var _ = context.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException e) {
             // the node is closing

@@ -50,7 +50,7 @@ final class Tunnel implements Closeable {
             handshake(home);
             Secret token = credentials.token;
             if (token != null) {
-                var unused = call(new Request.Token(token.value()));
+                var _ = call(new Request.Token(token.value()));
             }
             Response response = call(new Request.Relay(target.address()));
             if (response instanceof Response.Failed failed) {

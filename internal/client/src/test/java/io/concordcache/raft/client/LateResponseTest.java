@@ -63,7 +63,7 @@ class LateResponseTest {
     void listen() throws IOException {
         listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         member = new Member("m", "127.0.0.1", listener.getLocalPort());
-        var unused = timer.submit(() -> {
+        var _ = timer.submit(() -> {
             Socket socket = listener.accept();
             socket.getInputStream().skipNBytes(GREETING);
             return link.complete(Link.serve(socket, socket, "member", timer, LinkCompression.OFF, to -> new Server()));
@@ -72,7 +72,7 @@ class LateResponseTest {
 
     @AfterEach
     void close() throws IOException {
-        var unused = link.thenAccept(Link::close);
+        var _ = link.thenAccept(Link::close);
         listener.close();
         timer.shutdownNow();
     }
@@ -98,7 +98,7 @@ class LateResponseTest {
         }
 
         private void send(long id, Response response) throws IOException {
-            var unused = link.join().send(Link.Kind.ANSWER, id, ResponseCodec.encode(response));
+            var _ = link.join().send(Link.Kind.ANSWER, id, ResponseCodec.encode(response));
         }
 
         @Override
@@ -133,7 +133,7 @@ class LateResponseTest {
     }
 
     private void assertFollowsTheNewLog(ClientStore store) {
-        var unused = store.get(1, KEY, ReadLevel.SESSION);
+        var _ = store.get(1, KEY, ReadLevel.SESSION);
         assertThat(minIndex).isEqualTo(NEW);
         assertThat(store.lastStamp()).isEqualTo(NEW);
         assertThat(store.loadStamp()).isEqualTo(NEW);

@@ -44,7 +44,7 @@ class LeaderMovePolicyTest {
 
     @Test
     void aClientThatKeepsFailingOverReturnsLessAndLessOften() {
-        var unused = ticksUntilDue(A);
+        var _ = ticksUntilDue(A);
         List<Integer> pauses = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             policy.moved();

@@ -140,7 +140,7 @@ class ReadBatcherTest {
     void theQueueBehindASilentMemberIsBounded() {
         var read = new Request.ConditionalRead(CACHE, List.of(key(0)), List.of(0L), 1, 0);
         for (int i = 0; i < 20_000; i++) {
-            var unused = joined.submit(read);
+            var _ = joined.submit(read);
         }
         assertThat(joined.submit(read)).isCompletedWithValue(null);
     }

@@ -237,7 +237,7 @@ class LinkTest {
         static Raw read(DataInputStream in) throws IOException {
             int length = in.readInt() - 9;
             int kind = in.readByte();
-            var unused = in.readLong();
+            var _ = in.readLong();
             return new Raw(kind, in.readNBytes(length));
         }
 

@@ -86,7 +86,7 @@ class MemberChannelsTest {
     @Test
     void aCallThatTimesOutInTheQueueIsNotSent() throws Exception {
         List<Bytes> keys = Collections.nCopies(24, Bytes.wrap(new byte[1 << 20]));
-        var unusedLarge = channels.call(member, new Request.Read(1, keys, ReadLevel.LINEARIZABLE, 0), TIMEOUT);
+        var _ = channels.call(member, new Request.Read(1, keys, ReadLevel.LINEARIZABLE, 0), TIMEOUT);
         try (Socket socket = listener.accept()) {
             DataInputStream frames = new DataInputStream(socket.getInputStream());
             frames.skipNBytes(Handshake.magic().length);
@@ -95,7 +95,7 @@ class MemberChannelsTest {
             CompletableFuture<Response> second =
                     channels.call(member, new PeerRequest.Probe(null), Duration.ofMillis(200));
             assertThatThrownBy(second::join).hasMessageContaining("no response");
-            var unusedThird = channels.call(member, new PeerRequest.Probe(null), TIMEOUT);
+            var _ = channels.call(member, new PeerRequest.Probe(null), TIMEOUT);
 
             frames.skipNBytes(largeBytes + Integer.BYTES + 1L);
             assertThat(frames.readLong()).as("the id of the next frame").isEqualTo(3);

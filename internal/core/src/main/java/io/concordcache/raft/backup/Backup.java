@@ -300,7 +300,7 @@ public final class Backup {
 
     private static Restored fill(Path file, Contents contents, CacheRestorer restorer) {
         try {
-            var unused = read(file, restorer);
+            var _ = read(file, restorer);
             restorer.flush();
             return new Restored(
                     restorer.caches(), restorer.entries(), restorer.expired(), restorer.leftOut(), restorer.evicted());

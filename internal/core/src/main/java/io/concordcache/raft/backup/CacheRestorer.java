@@ -146,7 +146,7 @@ final class CacheRestorer extends BackupVisitor {
                             .equals(CacheProperty.attributesWithoutOrigins(wanted))) {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
-                var unused = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
+                var _ = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
                 return found.id();
             }
         }
@@ -159,17 +159,16 @@ final class CacheRestorer extends BackupVisitor {
         if (replaced == null) {
             return store.execute(new ControlCommand.CreateCache(definition));
         }
-        var unused = store.submit(new ControlCommand.DestroyCache(replaced.id()));
+        var _ = store.submit(new ControlCommand.DestroyCache(replaced.id()));
         Outcome created = store.execute(new ControlCommand.CreateCache(definition));
-        var unusedToo =
-                Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
+        var _ = Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
         return created;
     }
 
     /** Restores amendments before the entries, so that the original, lower bounds do not evict them. */
     private void amend(CacheInfo saved, long id) {
         for (CacheDefinition amendment : amendments.getOrDefault(saved.id(), List.of())) {
-            var unused = store.execute(new ControlCommand.CreateCache(Amendment.moved(amendment, id)));
+            var _ = store.execute(new ControlCommand.CreateCache(Amendment.moved(amendment, id)));
         }
     }
 

@@ -34,7 +34,7 @@ final class EvictionCounter {
      * cache.
      */
     long count(CacheStore store) {
-        var unused = store.caches(); // linearizable, so that the sizes include the last writes
+        var _ = store.caches(); // linearizable, so that the sizes include the last writes
         long evicted = 0;
         for (Map.Entry<Long, NavigableMap<Long, Long>> cache : ttlHistograms.entrySet()) {
             long size = store.size(cache.getKey());

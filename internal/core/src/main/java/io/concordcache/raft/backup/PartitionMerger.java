@@ -69,7 +69,7 @@ final class PartitionMerger extends BackupVisitor {
 
     /** Batches start small and shrink with the largest value so far, which bounds the memory. */
     private void copyEntries(CacheInfo cache) throws IOException {
-        var unused = store.cache(cache.definition().name()); // makes a router discover the cache
+        var _ = store.cache(cache.definition().name()); // makes a router discover the cache
         Iterator<Bytes> keys = store.keys(cache.id(), ReadLevel.LINEARIZABLE);
         int batchKeys = 1;
         int largest = 1;

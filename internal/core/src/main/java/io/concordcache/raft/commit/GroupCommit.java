@@ -170,7 +170,7 @@ public final class GroupCommit implements AutoCloseable {
 
     private void sweepLater() {
         try {
-            var unused = scheduler.schedule(this::sweepWhileAwaited, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = scheduler.schedule(this::sweepWhileAwaited, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // the store is closing, which fails all waiting commands
         }
@@ -305,7 +305,7 @@ public final class GroupCommit implements AutoCloseable {
     private boolean flushLater() {
         if (!isFlushDue) {
             try {
-                var unused = scheduler.schedule(this::flush, LingerPolicy.LONGEST_NANOS, TimeUnit.NANOSECONDS);
+                var _ = scheduler.schedule(this::flush, LingerPolicy.LONGEST_NANOS, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 return false;
             }
@@ -346,7 +346,7 @@ public final class GroupCommit implements AutoCloseable {
             reply = CompletableFuture.failedFuture(e);
         }
         batch.sender = Thread.currentThread();
-        var unused = reply.whenComplete((applied, failure) -> {
+        var _ = reply.whenComplete((applied, failure) -> {
             if (failure == null) {
                 applied(batch, applied);
             } else {
@@ -424,7 +424,7 @@ public final class GroupCommit implements AutoCloseable {
             batch.doubtful |= !(failure instanceof NotAppendedException);
             batch.lastFailure = failure;
         }
-        var unused = scheduler.schedule(() -> retry(batch), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = scheduler.schedule(() -> retry(batch), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -189,7 +189,7 @@ public final class ReadDeadline {
                 long began = System.nanoTime();
                 try {
                     long slice = Math.min(SLICE_NANOS, Math.min(left, allowed));
-                    var unused = done != null
+                    var _ = done != null
                             ? done.await(slice, TimeUnit.NANOSECONDS)
                             : response.get(slice, TimeUnit.NANOSECONDS);
                 } catch (ExecutionException | CancellationException | TimeoutException e) {
@@ -209,7 +209,7 @@ public final class ReadDeadline {
     /** A timed {@code get} would create an exception, with the caller's deep stack, at the end of each slice. */
     private static CountDownLatch signalOf(CompletableFuture<?> response) {
         CountDownLatch done = new CountDownLatch(1);
-        var unused = response.handle((result, failure) -> {
+        var _ = response.handle((result, failure) -> {
             done.countDown();
             return true;
         });
@@ -237,7 +237,7 @@ public final class ReadDeadline {
         timeouts.incrementAndGet();
         Thread caller = Thread.currentThread();
         if (response instanceof CompletableFuture<?> overdue && stalled.add(caller)) {
-            var unused = overdue.handle((result, failure) -> true)
+            var _ = overdue.handle((result, failure) -> true)
                     .completeOnTimeout(false, MAX_STALL_MILLIS, TimeUnit.MILLISECONDS)
                     .thenRun(() -> stalled.remove(caller));
         }

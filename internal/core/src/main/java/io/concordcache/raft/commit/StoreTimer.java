@@ -40,7 +40,7 @@ final class StoreTimer extends BackgroundTimer {
     protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
         if (task instanceof Future<?> result && result.isDone() && !result.isCancelled()) {
             try {
-                var unused = result.get();
+                var _ = result.get();
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof Error error) {
                     errors.record(Thread.currentThread(), error);

@@ -250,7 +250,7 @@ public final class WritePipeline {
     public Outcome executeForRead(Command command) {
         ReadDeadline.check();
         CompletableFuture<List<Outcome>> outcomes = ReadDeadline.exempt(() -> submit(command));
-        var unused = ReadDeadline.limit(outcomes, operationTimeout.toNanos());
+        var _ = ReadDeadline.limit(outcomes, operationTimeout.toNanos());
         return Answers.await(outcomes, operationTimeout).get(0);
     }
 

@@ -62,7 +62,7 @@ public final class KnownSetting {
      */
     public @Nullable String problem(String text) {
         try {
-            var unused = setting.type().parse(text.strip());
+            var _ = setting.type().parse(text.strip());
             return null;
         } catch (IllegalArgumentException e) {
             return setting.problem(e);

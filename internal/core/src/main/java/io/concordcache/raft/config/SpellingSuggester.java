@@ -37,7 +37,8 @@ public final class SpellingSuggester {
         return nearest.or(() -> known.stream()
                         .filter(each -> isPart(word, each) || lastPart(each).equals(lastPart(word)))
                         .findFirst())
-                .or(() -> known.stream().filter(each -> isPart(each, word)).max(Comparator.comparing(String::length)));
+                .or(() ->
+                        known.stream().filter(each -> isPart(each, word)).max(Comparator.comparingInt(String::length)));
     }
 
     private static String lastPart(String key) {

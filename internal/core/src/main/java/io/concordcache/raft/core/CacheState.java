@@ -351,7 +351,7 @@ public final class CacheState {
         return new CacheData(
                 info,
                 new CacheData.Owner() {
-                    /** A region's loads and fills carry no TTL, so only the replicas can apply a changed one. */
+                    // A region's loads and fills carry no TTL, so only the replicas can apply a changed one.
                     @Override
                     public ExpiryRule expiryRule() {
                         CacheInfo deciding = isRegion && level >= FeatureLevel.REGION_TTL ? inForce(info) : info;

@@ -51,7 +51,7 @@ final class EvictionHistory {
     void onWrite(Bytes key) {
         KeyMarks known = keys;
         if (known != null) {
-            var unused = known.remove(key);
+            var _ = known.remove(key);
         }
     }
 

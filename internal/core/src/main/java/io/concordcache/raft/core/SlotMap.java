@@ -118,7 +118,7 @@ final class SlotMap<V> extends AbstractMap<Bytes, V> {
 
         @Override
         public Map.Entry<Bytes, V> next() {
-            var unused = hasNext();
+            var _ = hasNext();
             return current.next();
         }
     }

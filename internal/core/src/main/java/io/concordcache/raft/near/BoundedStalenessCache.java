@@ -177,7 +177,7 @@ public final class BoundedStalenessCache implements ChangeListener {
             case SLOTS_ACTIVATED -> {} // misses are not cached
             case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED, ATTACHED, DETACHED -> {
                 changes.incrementAndGet(stripe(change.key()));
-                var unused = copies.remove(change.key());
+                var _ = copies.remove(change.key());
             }
         }
     }

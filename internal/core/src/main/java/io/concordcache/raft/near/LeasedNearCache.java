@@ -187,7 +187,7 @@ public final class LeasedNearCache {
 
     private void applyMissed(@Nullable Invalidation missed) {
         if (missed != null) {
-            var unused = drop(missed);
+            var _ = drop(missed);
         }
     }
 
@@ -274,7 +274,7 @@ public final class LeasedNearCache {
             return false; // the entries of that lease are already unverified
         }
         if (drop.everything()) {
-            var unused = abandonLease();
+            var _ = abandonLease();
             return true;
         }
         if (drop.number() - known.lastInvalidation > 0) {

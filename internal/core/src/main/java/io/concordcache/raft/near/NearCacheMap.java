@@ -102,7 +102,7 @@ public final class NearCacheMap<K, V> extends AbstractMap<K, V> implements Concu
     @Override
     public @Nullable V put(K key, V value) {
         V before = peek(key);
-        var unused = compute(key, (same, present) -> value);
+        var _ = compute(key, (same, present) -> value);
         return before;
     }
 

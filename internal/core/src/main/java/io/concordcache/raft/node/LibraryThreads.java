@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  * Ensures that no thread outlives an application that contains this library. A container disables the class loader
  * right after undeploying, while gRPC's shared threads need two more seconds, and further classes, to stop.
  */
+@SuppressWarnings("ReferenceEquality") // class loaders are compared by identity
 final class LibraryThreads {
     private static final ClassLoader LIBRARY = LibraryThreads.class.getClassLoader();
     private static final boolean CAN_BE_UNLOADED = Stream.iterate(
@@ -34,11 +35,10 @@ final class LibraryThreads {
             return;
         }
         CompletableFuture<Boolean> trigger = new CompletableFuture<>();
-        var unused =
-                trigger.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run));
+        var _ = trigger.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run));
         ForkJoinPool pool = new ForkJoinPool(1);
         Runnable submit = () -> {
-            var unusedTrigger = trigger.completeAsync(() -> true, pool);
+            var _ = trigger.completeAsync(() -> true, pool);
             pool.shutdown();
         };
         new Thread(rootThreadGroup(), submit, "concord-timer-starter").start();
@@ -77,7 +77,7 @@ final class LibraryThreads {
                     StoreFactories.MEMBERS.stopTimers();
                 }
             }
-            boolean unused = await(
+            boolean _ = await(
                     thread -> thread.getContextClassLoader() == LIBRARY && StoreFactories.MEMBERS.isTimer(thread),
                     isEmpty,
                     deadline);

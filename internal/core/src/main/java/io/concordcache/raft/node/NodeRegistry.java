@@ -55,6 +55,7 @@ public final class NodeRegistry {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // identity is meant
         public boolean equals(@Nullable Object other) {
             if (this == other) {
                 return true;
@@ -226,7 +227,7 @@ public final class NodeRegistry {
                     return addUser(place.get(), settings);
                 }
             }
-            var unused = closing.closed.join();
+            var _ = closing.closed.join();
         }
     }
 

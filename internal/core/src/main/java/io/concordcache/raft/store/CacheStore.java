@@ -137,7 +137,7 @@ public interface CacheStore extends AutoCloseable {
      * @throws StoreException if the read fails or times out; the message says why
      */
     default void checkLinearizableRead(Duration timeout) {
-        var unused = caches();
+        var _ = caches();
     }
 
     /**

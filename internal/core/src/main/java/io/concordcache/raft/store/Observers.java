@@ -47,7 +47,7 @@ public final class Observers {
         }
         long began = System.nanoTime();
         CompletableFuture<T> answer = call.get();
-        var unused = answer.whenComplete((done, failure) -> {
+        var _ = answer.whenComplete((done, failure) -> {
             long nanos = System.nanoTime() - began;
             all.forEach(observer -> notification.send(observer, nanos, result(failure)));
         });

@@ -30,7 +30,7 @@ public final class FileChangeDetector {
     /** Runs a task at the polling interval on a thread of this name, until the returned executor is shut down. */
     public static ScheduledExecutorService startPolling(String threadName, Runnable look) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(threadName));
-        var unused = timer.scheduleWithFixedDelay(look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return timer;
     }
 

@@ -34,7 +34,7 @@ public final class TextFile {
         byte[] padded = Arrays.copyOf(bytes, bytes.length + 1);
         padded[bytes.length] = '\n';
         try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(padded))) {
-            var unused = reader.read(new char[0]); // reads the mark only; more would throw on such a comment
+            var _ = reader.read(new char[0]); // reads the mark only; more would throw on such a comment
             return new String(bytes, reader.getEncoding()).replaceFirst("^\uFEFF", "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -133,7 +133,7 @@ final class ShardCodec {
         if (EnumCodec.read(in, StepTag.values(), "shard step") != StepTag.IMPORT) {
             return null;
         }
-        var unusedEpoch = in.readLong();
+        var _ = in.readLong();
         return in.readLong();
     }
 

@@ -117,7 +117,7 @@ public final class SnapshotCodec {
 
     /** Writes a snapshot in version 1 from any source. Does not close the stream. */
     public static void writeBackup(Origin origin, Source source, OutputStream out) throws IOException {
-        var unused = write(origin, Epochs.NONE, source, FeatureLevel.INITIAL, false, out);
+        var _ = write(origin, Epochs.NONE, source, FeatureLevel.INITIAL, false, out);
     }
 
     private static long write(StateView view, String cluster, int version, boolean withPartitions, OutputStream out)
@@ -203,7 +203,7 @@ public final class SnapshotCodec {
         private void visit(StateView.Visitor<RuntimeException> visitor) throws IOException {
             try (BufferedInputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
                 Reader reader = new Reader(in, size);
-                var unused = reader.origin();
+                var _ = reader.origin();
                 reader.visit(visitor);
                 if (in.readNBytes(DIGEST_LENGTH + 1).length != DIGEST_LENGTH) {
                     throw new CorruptDataException("unexpected data after the end of the snapshot");
@@ -260,7 +260,7 @@ public final class SnapshotCodec {
     public static Epochs readEpochs(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             Reader reader = new Reader(in, Files.size(file));
-            var unused = reader.origin();
+            var _ = reader.origin();
             ByteReader first = reader.record();
             return EnumCodec.read(first, Tag.values(), "snapshot record") == Tag.EPOCHS
                     ? Epochs.readFrom(first)
@@ -641,7 +641,7 @@ public final class SnapshotCodec {
                 case VERSION_FLOOR ->
                     into.versionFloor(record.readLong(), record.readBytes(), record.readLong(), record.readVarLong());
                 case EPOCHS -> {
-                    var unused = Epochs.readFrom(record); // not part of the state; see readEpochs
+                    var _ = Epochs.readFrom(record); // not part of the state; see readEpochs
                 }
                 case END -> {
                     record.expectEnd();

@@ -21,7 +21,7 @@ class CircuitBreakerTest {
             new CircuitBreaker(null, Duration.ofSeconds(5), this::probe, Runnable::run, () -> nanos(millis));
 
     CircuitBreakerTest() {
-        var unused = breaker.onChange(() -> changes.add((breaker.outage() == null ? "closed " : "open ") + millis));
+        var _ = breaker.onChange(() -> changes.add((breaker.outage() == null ? "closed " : "open ") + millis));
     }
 
     private static long nanos(long millis) {

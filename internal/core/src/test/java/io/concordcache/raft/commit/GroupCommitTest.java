@@ -129,7 +129,7 @@ class GroupCommitTest {
             log.apply(i);
             assertThat(answer).isDone();
             Awaitility.await().until(() -> {
-                var unused = scheduler.submit(() -> {}).get(); // earlier tasks have finished
+                var _ = scheduler.submit(() -> {}).get(); // earlier tasks have finished
                 return scheduler.getQueue().isEmpty();
             });
         }
@@ -166,7 +166,7 @@ class GroupCommitTest {
     void aChainedWriteFollowsOneInFlightOrInTheSameEntry() {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
-        var unused = commit.submit(put(1, Condition.ABSENT), 1, succession);
+        var _ = commit.submit(put(1, Condition.ABSENT), 1, succession);
         for (int i = 2; i <= 3; i++) {
             unused = commit.submit(put(i, Condition.ABSENT), 1, succession);
             unused = commit.submit(TICK, 1);
@@ -188,7 +188,7 @@ class GroupCommitTest {
     void aWriteThatFollowsAFailedOneFails() {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
-        var unused = commit.submit(put(1, Condition.PRESENT), 1, succession);
+        var _ = commit.submit(put(1, Condition.PRESENT), 1, succession);
         unused = commit.submit(put(2, Condition.ANY), 1, succession);
         log.apply(0);
         assertThat(succession.isBroken()).isTrue();
@@ -214,7 +214,7 @@ class GroupCommitTest {
     void aChainedWriteFailsIfItsPredecessorWasNeverSent() {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
-        var unused = commit.submit(put(1, Condition.ABSENT), 1, succession);
+        var _ = commit.submit(put(1, Condition.ABSENT), 1, succession);
         commit.submit(put(2, Condition.ANY), 1, succession).cancel(false);
         unused = commit.submit(put(3, Condition.ANY), 1, succession);
         store(0, 7);
@@ -227,7 +227,7 @@ class GroupCommitTest {
         WritePipeline writes = pipeline();
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
-        var unused = writes.submit(put(1, Condition.ABSENT), succession);
+        var _ = writes.submit(put(1, Condition.ABSENT), succession);
         unused = writes.submit(new Command.Write(CACHE, Bytes.EMPTY, Condition.ANY, large), succession);
         unused = writes.submit(put(3, Condition.ANY), succession);
         for (int entry = 0; entry < 3; entry++) { // the first write, and two chunks
@@ -239,7 +239,7 @@ class GroupCommitTest {
     @Test
     void lingeringCommandsAreSentEvenIfNoCallerReturns() {
         GroupCommit commit = commit(LONG);
-        var unused = commit.submit(TICK, 1);
+        var _ = commit.submit(TICK, 1);
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(1))
                 .until(
@@ -265,7 +265,7 @@ class GroupCommitTest {
     void anEntryStaysBelowItsLimit() {
         GroupCommit commit = commit(LONG);
         for (int i = 0; i < 5; i++) {
-            var unused = commit.submit(TICK, 400);
+            var _ = commit.submit(TICK, 400);
         }
         log.apply(0);
 
@@ -292,7 +292,7 @@ class GroupCommitTest {
 
         assertThat(failure(answer)).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("100 ms");
         // later commands proceed
-        var unused = commit.submit(TICK, 1);
+        var _ = commit.submit(TICK, 1);
         Awaitility.await().until(() -> log.entries.size() == 2);
         assertThat(log.entries.get(1).sequence()).isEqualTo(2);
     }
@@ -426,7 +426,7 @@ class GroupCommitTest {
     @Test
     void anExpiredSessionIsReplacedTransparently() {
         GroupCommit commit = commit(LONG);
-        var unused = commit.submit(TICK, 1);
+        var _ = commit.submit(TICK, 1);
         log.apply(0);
         log.clockMillis = Duration.ofHours(2).toMillis();
         CompletableFuture<List<Outcome>> forgotten = commit.submit(new Command.Clear(1), 1);
@@ -524,7 +524,7 @@ class GroupCommitTest {
     @Test
     void aRefusedEntryIsSentCommandByCommandSoThatOneDoesNotFailTheOthers() throws Exception {
         GroupCommit commit = commit(LONG);
-        var unused = commit.submit(TICK, 1);
+        var _ = commit.submit(TICK, 1);
         List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             answers.add(commit.submit(TICK, 1));
@@ -680,7 +680,7 @@ class GroupCommitTest {
     void locksInSequenceShareOneSession() {
         WritePipeline writes = pipeline();
         for (int id = 0; id < 3; id++) {
-            var unused = writes.submit(lock(id));
+            var _ = writes.submit(lock(id));
             log.apply(id);
         }
         assertThat(log.entries).extracting(LogEntry::sequence).containsExactly(1L, 2L, 3L);
@@ -691,7 +691,7 @@ class GroupCommitTest {
         WritePipeline writes = pipeline();
         List.of(lock(1), lock(2)).forEach(writes::submit);
         log.apply(0);
-        var unused = writes.submit(lock(2));
+        var _ = writes.submit(lock(2));
         startExecuting(writes, unlock(2));
         assertThat(log.entries).hasSize(2);
 

@@ -176,9 +176,9 @@ class ConfigFuzzTest {
         Map<String, String> none = Map.of();
         ClassLoader loader = ConfigFuzzTest.class.getClassLoader();
         if (!key.startsWith(SettingTable.CACHES)) {
-            var unused = new SettingsLoader(Map.of(Setting.variable(key), value), none).load(null, loader, null);
+            var _ = new SettingsLoader(Map.of(Setting.variable(key), value), none).load(null, loader, null);
         }
-        var unused = new SettingsLoader(none, Map.of("concord." + key, value)).load(null, loader, null);
+        var _ = new SettingsLoader(none, Map.of("concord." + key, value)).load(null, loader, null);
         return new SettingsLoader(none, none).load(null, loader, properties);
     }
 

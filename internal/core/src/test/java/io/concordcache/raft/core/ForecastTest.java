@@ -133,7 +133,7 @@ class ForecastTest {
     @Test
     void aNewLeaderPredictsFromTheAppliedTimestamp() {
         millis += 1_000;
-        var unused = write(put(KEY, Condition.ANY, 1));
+        var _ = write(put(KEY, Condition.ANY, 1));
         millis -= 1_000;
         Forecast next = new Forecast();
         LogEntry entry = entry(put(KEY, Condition.ANY, 2), put(KEY, before(1), 3));

@@ -249,7 +249,7 @@ class StateViewTest {
         client.put(cache[0], "k3", "newer");
         assertThat(view.retainedBytes()).isPositive().isEqualTo(one);
         List<Long> retained = new ArrayList<>();
-        var unused = drain(view, () -> {
+        var _ = drain(view, () -> {
             if (view.retainedBytes() == 0) { // k3 has been passed
                 client.put(cache[0], "k2", "new");
                 retained.add(view.retainedBytes());

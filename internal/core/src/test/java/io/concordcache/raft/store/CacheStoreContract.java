@@ -696,7 +696,7 @@ public abstract class CacheStoreContract {
     // Readers
 
     private Entry stored(String key, String value) {
-        var unused = store.execute(put(key, value));
+        var _ = store.execute(put(key, value));
         return Objects.requireNonNull(store.get(cache, bytes(key), LINEARIZABLE));
     }
 
@@ -710,7 +710,7 @@ public abstract class CacheStoreContract {
                         assertThat(reader.get(bytes("k"), level)).isEqualTo(entry);
                     }
                     if (i % 5 == 0) {
-                        var unused = store.execute(new Command.Clear(cache));
+                        var _ = store.execute(new Command.Clear(cache));
                         for (ReadLevel level : List.of(LINEARIZABLE, ReadLevel.SESSION)) {
                             assertThat(reader.get(bytes("k"), level)).isNull();
                         }
@@ -734,7 +734,7 @@ public abstract class CacheStoreContract {
                 assertThat(reader.get(bytes("k"), LINEARIZABLE)).isEqualTo(entry);
                 boolean known = reader.isAt(bytes("k"), revision, entry.expiresAtMillis(), LINEARIZABLE);
                 assertThat(known).isEqualTo(revision != EntryReader.NO_REVISION);
-                var unused = store.execute(change);
+                var _ = store.execute(change);
                 assertThat(reader.isAt(bytes("k"), revision, entry.expiresAtMillis(), LINEARIZABLE))
                         .isFalse();
             }
@@ -748,7 +748,7 @@ public abstract class CacheStoreContract {
             for (ReadLevel level : ReadLevel.values()) {
                 await().atMost(PATIENCE).until(() -> entry.equals(reader.get(bytes("k"), level)));
             }
-            var unused = store.execute(new ControlCommand.DestroyCache(cache));
+            var _ = store.execute(new ControlCommand.DestroyCache(cache));
             for (ReadLevel level : List.of(LINEARIZABLE, ReadLevel.SESSION)) {
                 assertThatThrownBy(() -> reader.get(bytes("k"), level))
                         .isInstanceOfSatisfying(

@@ -157,7 +157,7 @@ class FrozenFeatureLevelTest {
         int start = SnapshotCodec.MAGIC.length + 1;
         ByteBuffer records = ByteBuffer.wrap(snapshot, start, snapshot.length - start - DIGEST_BYTES);
         ByteReader in = new ByteReader(records);
-        var unusedHeader = in.readBytes();
+        var _ = in.readBytes();
         List<Byte> tags = new ArrayList<>();
         while (records.hasRemaining()) {
             tags.add(in.readBytes().unwrap()[0]);

@@ -337,7 +337,7 @@ class RpcCodecTest {
                 bytes[0] = RequestCodec.VERSION;
             }
             try {
-                var unused = i % 4 < 2
+                var _ = i % 4 < 2
                         ? RequestCodec.decode(ByteBuffer.wrap(bytes))
                         : ResponseCodec.decode(ByteBuffer.wrap(bytes));
             } catch (CorruptDataException e) {

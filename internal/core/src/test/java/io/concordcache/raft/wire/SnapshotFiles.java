@@ -19,7 +19,7 @@ public final class SnapshotFiles {
     public static byte[] ofCluster(String name) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (StateView view = new CacheMachine(CommandCodec::decodeCommand).view()) {
-            var unused = SnapshotCodec.write(view, name, out);
+            var _ = SnapshotCodec.write(view, name, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -232,7 +232,7 @@ final class InheritedStateWriter {
     private boolean isSelfContained(Object data) {
         AtomicInteger count = new AtomicInteger();
         try {
-            var unused = streams.write(data, part -> {
+            var _ = streams.write(data, part -> {
                 if (offsets.containsKey(part) || count.incrementAndGet() > MAX_PREVIEW_PARTS) {
                     throw new MarshalException("the object is large, or needs inherited fields itself");
                 }
@@ -249,7 +249,7 @@ final class InheritedStateWriter {
             return null;
         }
         InheritedStateReader reader = new InheritedStateReader(streams, encoding);
-        var unused = reader.read();
+        var _ = reader.read();
         if (hasFields && !reader.hasIntactTables(hashedKeys)) {
             throw new MarshalException("a set or map would not find its keys");
         }

@@ -49,7 +49,7 @@ final class RejectedClassCollector {
         }
         Set<String> names = new LinkedHashSet<>();
         try (ClassNameCollector in = new ClassNameCollector(bytes, names)) {
-            var unused = in.readObject();
+            var _ = in.readObject();
         } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
             // Expected, since no class is resolved.
         }

@@ -225,7 +225,7 @@ public final class StandardMarshaller implements Marshaller {
     /** Describes why the bytes cannot be read, or returns null. */
     private @Nullable String readBack(Object value, byte[] plain) {
         try {
-            var unused = unmarshal(plain);
+            var _ = unmarshal(plain);
             return null;
         } catch (MarshalException e) {
             return "an object of " + value.getClass() + " cannot be read back: " + e.getMessage();

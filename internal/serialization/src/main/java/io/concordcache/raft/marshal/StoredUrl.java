@@ -118,6 +118,7 @@ final class StoredUrl implements Serializable {
         }
 
         @Override
+        @SuppressWarnings("URLEqualsHashCode") // as URL itself compares
         protected boolean equals(URL one, URL other) {
             return reading
                     ? one.toExternalForm().equals(other.toExternalForm())

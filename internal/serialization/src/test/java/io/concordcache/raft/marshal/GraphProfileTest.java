@@ -82,7 +82,7 @@ class GraphProfileTest {
     /** Returns what the JVM logs for this thread during the second run, which links no code. The first line identifies the thread. */
     private List<String> stackWalksAndExceptionsOf(Runnable work) throws IOException, JMException {
         Runnable marked = () -> {
-            var unused = new ArrayStoreException();
+            var _ = new ArrayStoreException();
             work.run();
         };
         marked.run();

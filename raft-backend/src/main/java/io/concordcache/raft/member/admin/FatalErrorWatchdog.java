@@ -98,7 +98,7 @@ public final class FatalErrorWatchdog implements AutoCloseable {
             Member successor = cluster.chooseSuccessor(leader, healthy, Duration.ZERO);
             if (successor != null) {
                 LOG.warn("Transferring leadership to {} after a fatal error", successor);
-                var unused = leader.transferLeadership(successor.id(), TRANSFER_TIMEOUT_MILLIS);
+                var _ = leader.transferLeadership(successor.id(), TRANSFER_TIMEOUT_MILLIS);
             }
         } catch (RuntimeException e) {
             LOG.debug("Leadership was not transferred", e);

@@ -80,7 +80,7 @@ public final class FeatureLevelUpgrader {
         proposed = Math.max(before, target);
         Command command = new ControlCommand.SetLevel(target);
         try {
-            var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
+            var _ = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
         } catch (StoreUnavailableException e) {
             proposed = before; // it was not appended
             throw e;
@@ -116,7 +116,7 @@ public final class FeatureLevelUpgrader {
             }
             CompletableFuture<?> begun = admission.get();
             admissions.incrementAndGet();
-            var unused = begun.whenComplete((done, failure) -> admissions.decrementAndGet());
+            var _ = begun.whenComplete((done, failure) -> admissions.decrementAndGet());
             return begun;
         } finally {
             lock.unlock();

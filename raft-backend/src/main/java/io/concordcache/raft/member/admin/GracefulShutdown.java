@@ -98,14 +98,14 @@ public final class GracefulShutdown {
         // On another thread: a Raft server that is stopping never returns from the call.
         StoreThreads.daemon("concord-hand-over")
                 .newThread(() -> {
-                    var unused = ending.transferLeadership(successor.id(), millis)
+                    var _ = ending.transferLeadership(successor.id(), millis)
                             .handle((done, failure) -> failure == null
                                     ? transferred.complete(null)
                                     : transferred.completeExceptionally(failure));
                 })
                 .start();
         try {
-            var unused = transferred.get(millis, TimeUnit.MILLISECONDS);
+            var _ = transferred.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             LOG.info("Leadership was not transferred; the other members will elect a leader: {}", e.toString());
         } catch (InterruptedException e) {

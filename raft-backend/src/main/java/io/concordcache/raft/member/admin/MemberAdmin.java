@@ -542,7 +542,7 @@ public final class MemberAdmin
             throw new StoreUnavailableException("not transferred: no other voter responds");
         }
         if (!id.isEmpty() && member.successors().contains(successor.id())) {
-            var unused = chooseSuccessor(member, List.of(successor), timeout); // only waits
+            var _ = chooseSuccessor(member, List.of(successor), timeout); // only waits
         }
         if (!member.isLeader()) { // there was an election meanwhile
             transfer(successor.id());
@@ -613,7 +613,7 @@ public final class MemberAdmin
 
     private static void awaitChange(CompletableFuture<?> change, String what) {
         try {
-            var unused = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             if (RatisMember.isLeadershipLost(cause)) {

@@ -55,7 +55,7 @@ public final class VoterReconciler {
     }
 
     private void change(RatisMember member, Membership now, Membership next) {
-        var unused = member.changeMembership(now, next).whenComplete((done, failure) -> {
+        var _ = member.changeMembership(now, next).whenComplete((done, failure) -> {
             changing.set(false);
             if (failure == null) {
                 LOG.info("The voters are now {}, the learners {}", next.voters(), next.replicas());

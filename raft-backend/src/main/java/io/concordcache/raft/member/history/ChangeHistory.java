@@ -128,7 +128,7 @@ public final class ChangeHistory {
     /** Starts or renews the recording of a cache; returns whether it has started. */
     synchronized boolean watch(long cacheId) {
         boolean isNew = !caches.containsKey(cacheId);
-        var unused = renew(cacheId);
+        var _ = renew(cacheId);
         return isNew;
     }
 

@@ -64,7 +64,7 @@ public final class PeerHistories {
     private CompletableFuture<Response> readFromAny(StreamRequest.ReadChanges request) {
         preferred = null;
         CompletableFuture<Response> found = new CompletableFuture<>();
-        var unused = callAll(request, (peer, response) -> {
+        var _ = callAll(request, (peer, response) -> {
                     if (response instanceof Response.ChangePage && !found.isDone()) {
                         preferred = peer;
                         found.complete(response);

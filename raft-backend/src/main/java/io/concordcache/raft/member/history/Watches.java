@@ -99,7 +99,7 @@ public final class Watches {
     private void schedule() {
         if (!history.watched().isEmpty() && isScheduled.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(this::renew, RENEW_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = scheduler.schedule(this::renew, RENEW_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
@@ -115,7 +115,7 @@ public final class Watches {
         history.expire();
         file.save(history::watched);
         if (!own.isEmpty()) {
-            var unused = peers.watch(own, theirs -> {});
+            var _ = peers.watch(own, theirs -> {});
         }
     }
 }

@@ -58,7 +58,7 @@ public final class IdentityFile {
         this.isNew = !Files.exists(file);
         this.incarnation = HexFormat.fromHexDigitsToLong(content.getProperty(OWN, ""));
         this.clusterId = clusterId(content);
-        var unused = initialMembership(); // fails early if the file is corrupt
+        var _ = initialMembership(); // fails early if the file is corrupt
     }
 
     /**

@@ -62,7 +62,7 @@ public final class KnownMembers implements MemberAuthenticator.MemberDirectory {
         }
         for (Member other : locallyKnown()) {
             if (!other.equals(cluster.self())) {
-                var unused = channels.call(other, new PeerRequest.Probe(null), PROBE_TIMEOUT)
+                var _ = channels.call(other, new PeerRequest.Probe(null), PROBE_TIMEOUT)
                         .thenAccept(answer -> {
                             if (answer instanceof Response.ProbeResult here) {
                                 reported.put(other.id(), here.all());

@@ -68,7 +68,7 @@ public final class PeerReleaseGuard {
     }
 
     private void ask(Member peer) {
-        var unused = channels.call(peer, new StatusRequest.Releases(List.of()), TIMEOUT)
+        var _ = channels.call(peer, new StatusRequest.Releases(List.of()), TIMEOUT)
                 .whenComplete((response, failure) -> {
                     String release = response instanceof Response.Releases known
                             ? known.versions().get(peer.id())

@@ -140,7 +140,7 @@ public final class Evictor {
     private void scheduleOnce(AtomicBoolean scheduled, Runnable task, long millis) {
         if (scheduled.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(
+                var _ = scheduler.schedule(
                         () -> {
                             scheduled.set(false);
                             task.run();
@@ -267,7 +267,7 @@ public final class Evictor {
             inFlight = round.size();
         }
         for (Command command : round) {
-            var unused = commit.submit(command, CommandCodec.sizeBound(command))
+            var _ = commit.submit(command, CommandCodec.sizeBound(command))
                     .whenComplete((outcomes, failure) -> done(command, outcomes, failure));
         }
     }

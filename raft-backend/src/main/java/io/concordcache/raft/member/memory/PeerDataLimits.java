@@ -106,7 +106,7 @@ public final class PeerDataLimits {
     }
 
     private void poll(Member member) {
-        var unused = channels.call(member, new StatusRequest.Memory(), TIMEOUT)
+        var _ = channels.call(member, new StatusRequest.Memory(), TIMEOUT)
                 .whenComplete((response, failure) -> onResponse(member, response));
     }
 

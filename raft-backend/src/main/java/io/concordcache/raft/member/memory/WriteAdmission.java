@@ -85,7 +85,7 @@ public final class WriteAdmission implements LogWriter.Admission {
         } catch (RuntimeException e) {
             appended = CompletableFuture.failedFuture(e);
         }
-        var unused = appended.whenComplete((logged, failure) -> release(admitted));
+        var _ = appended.whenComplete((logged, failure) -> release(admitted));
         return appended;
     }
 

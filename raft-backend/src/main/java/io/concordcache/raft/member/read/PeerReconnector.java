@@ -53,7 +53,7 @@ public final class PeerReconnector {
     public void checkConnections(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
         for (Member other : others) {
-            var unused = ping(other);
+            var _ = ping(other);
         }
     }
 
@@ -97,7 +97,7 @@ public final class PeerReconnector {
             return;
         }
         connections.put(other.id(), Connection.OPENING);
-        var unused = links.connect(other, before == Connection.SILENT)
+        var _ = links.connect(other, before == Connection.SILENT)
                 .whenComplete((open, failure) -> connections.replace(
                         other.id(), Connection.OPENING, failure == null ? Connection.OPEN : Connection.NONE));
     }

@@ -97,7 +97,7 @@ public final class ReadBarrier implements AutoCloseable {
         }
         waiters.incrementAndGet();
         CompletableFuture<Void> answer = mine.copy();
-        var unused = answer.whenComplete((done, failure) -> waiters.decrementAndGet());
+        var _ = answer.whenComplete((done, failure) -> waiters.decrementAndGet());
         if (first) {
             new Round(mine).start();
         }
@@ -166,7 +166,7 @@ public final class ReadBarrier implements AutoCloseable {
 
     private void schedule(Runnable task, long millis) {
         try {
-            var unused = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var _ = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (java.util.concurrent.RejectedExecutionException e) {
             close();
         }
@@ -205,7 +205,7 @@ public final class ReadBarrier implements AutoCloseable {
             int open = 0;
             for (Member other : of.others()) {
                 open++;
-                var unused = group.ask(other).whenComplete((position, failure) -> {
+                var _ = group.ask(other).whenComplete((position, failure) -> {
                     if (failure == null) {
                         onPosition(other.id(), position);
                     }
@@ -237,9 +237,9 @@ public final class ReadBarrier implements AutoCloseable {
                 }
                 decided = true;
             }
-            var unused = group.applied(highest).whenComplete((done, failure) -> {
+            var _ = group.applied(highest).whenComplete((done, failure) -> {
                 if (failure == null) { // also after a retry, whose index may be higher again
-                    var unusedToo = end();
+                    var _ = end();
                     round.succeeded();
                 }
             });

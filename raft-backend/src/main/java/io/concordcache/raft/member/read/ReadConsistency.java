@@ -77,9 +77,9 @@ public final class ReadConsistency {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         if (level == ReadLevel.SESSION) {
-            var unused = awaitSessionState(from);
+            var _ = awaitSessionState(from);
         } else if (level == ReadLevel.LINEARIZABLE && !singleNode) {
-            var unused = passBarrier(from);
+            var _ = passBarrier(from);
         }
     }
 
@@ -167,7 +167,7 @@ public final class ReadConsistency {
     public void awaitApplied(long index) {
         try {
             CompletableFuture<Long> applied = replica.stateMachine().applied().await(index);
-            var unused = applied.get(ReadDeadline.limit(applied, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
+            var _ = applied.get(ReadDeadline.limit(applied, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw new StoreUnavailableException("not read: this member lags behind what the caller has seen", e);
         } catch (InterruptedException e) {
@@ -184,7 +184,7 @@ public final class ReadConsistency {
         }
         CompletableFuture<Long> loaded = from.applied().await(before + 1);
         try {
-            var unused = loaded.get(ReadDeadline.limit(loaded, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
+            var _ = loaded.get(ReadDeadline.limit(loaded, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             replica.checkReadable();
             throw new StoreUnavailableException("not read: this member is loading a snapshot; try again", e);
@@ -223,7 +223,7 @@ public final class ReadConsistency {
         CompletableFuture<?> reached = from.awaitStable(from.leases().applied());
         try {
             long now = System.nanoTime();
-            var unused = breaker.await(reached, now, deadlineNanos - now);
+            var _ = breaker.await(reached, now, deadlineNanos - now);
         } catch (TimeoutException | ExecutionException e) {
             throw new StoreUnavailableException(
                     "not read: the newest change of the key did not reach all members that hold a read lease within "
@@ -308,7 +308,7 @@ public final class ReadConsistency {
 
     /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */
     public void advanceTime() {
-        var unused = writes.executeForRead(new ControlCommand.Tick());
+        var _ = writes.executeForRead(new ControlCommand.Tick());
         clock.forgetPreviousLeader();
     }
 }

@@ -182,7 +182,7 @@ public final class ReplicaReader {
         consistency.awaitReady(level);
         consistency.checkExists(cacheId);
         if (Partition.isPartitionId(cacheId)) {
-            var unused = consistency.readOwned(cacheId, List.of(), () -> true); // fails on a suspended shard
+            var _ = consistency.readOwned(cacheId, List.of(), () -> true); // fails on a suspended shard
         }
         return consistency.readLoaded(
                 readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));

@@ -82,7 +82,7 @@ final class DirectoryLock implements AutoCloseable {
             return channel == null ? null : new DirectoryLock(directory, held, channel);
         } finally {
             if (channel == null) {
-                var unused = System.getProperties().remove(held);
+                var _ = System.getProperties().remove(held);
             }
         }
     }
@@ -134,7 +134,7 @@ final class DirectoryLock implements AutoCloseable {
         try {
             file.close();
         } finally {
-            var unused = System.getProperties().remove(held);
+            var _ = System.getProperties().remove(held);
         }
     }
 }

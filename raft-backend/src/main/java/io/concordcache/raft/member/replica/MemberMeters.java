@@ -188,7 +188,7 @@ public final class MemberMeters {
         leaderSince = System.nanoTime();
         if (elections.incrementAndGet() > 1) { // the first leader that a member learns of is no change
             leaderChanges.add(leaderSince);
-            var unused = recentElections();
+            var _ = recentElections();
         }
     }
 

@@ -34,7 +34,7 @@ public final class MemberSnapshots {
     }
 
     private void tick() {
-        var unused = commit.submit(new ControlCommand.Tick(), 1);
+        var _ = commit.submit(new ControlCommand.Tick(), 1);
     }
 
     /**

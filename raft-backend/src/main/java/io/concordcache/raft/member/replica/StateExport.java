@@ -63,7 +63,7 @@ public final class StateExport {
         FileChannel file = null;
         try {
             file = directory.openScratchFile();
-            var unused = writes.execute(new ControlCommand.Tick()); // catches up with all acknowledged writes
+            var _ = writes.execute(new ControlCommand.Tick()); // catches up with all acknowledged writes
             CompletableFuture<Void> written = replica.stateMachine().writeBackup(Channels.newOutputStream(file));
             long begun = System.nanoTime();
             do {
@@ -78,7 +78,7 @@ public final class StateExport {
 
     private static boolean isDone(CompletableFuture<Void> written, long begunNanos) throws IOException {
         try {
-            var unused = written.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = written.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             if (System.nanoTime() - begunNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)) {

@@ -32,7 +32,7 @@ final class TemporaryDirectories {
 
     /** Allows a later process to delete this directory. The caller has created it, and holds its lock. */
     static void mark(Path directory) throws IOException {
-        var unused = PrivateFiles.createIfMissing(marker(directory));
+        var _ = PrivateFiles.createIfMissing(marker(directory));
     }
 
     /** Keeps a leftover that a durable store takes over from being deleted. The caller holds its lock. */

@@ -39,7 +39,7 @@ final class ChangeBacklog {
                 stream.flush();
             }
         }
-        var unused = recount();
+        var _ = recount();
     }
 
     /**

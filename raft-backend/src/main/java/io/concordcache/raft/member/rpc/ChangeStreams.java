@@ -103,7 +103,7 @@ public final class ChangeStreams {
         });
         // The changes of an entry that is being applied may have been published before the stream subscribed.
         long from = replica.newestIndex();
-        var unused = replica.stateMachine().applied().await(from).thenAccept(applied -> {
+        var _ = replica.stateMachine().applied().await(from).thenAccept(applied -> {
             stream.begin(from, consistency.nowMillis());
             backlog.resume();
         });

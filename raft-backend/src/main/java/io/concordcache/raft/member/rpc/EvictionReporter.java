@@ -74,7 +74,7 @@ final class EvictionReporter {
         private void schedule() {
             if (scheduled.compareAndSet(false, true)) {
                 try {
-                    var unused = scheduler.schedule(this::report, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = scheduler.schedule(this::report, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (RejectedExecutionException e) {
                     // the store is closing
                 }

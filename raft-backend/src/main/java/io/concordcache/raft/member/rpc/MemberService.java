@@ -123,7 +123,7 @@ public final class MemberService implements RpcService.Handler {
         try {
             authorizer.authorize(request, caller);
             if (request instanceof Request.ResumableLease renewal) {
-                var unused = answerAtOnce(
+                var _ = answerAtOnce(
                         renewal.hits(), caller); // authorized separately: a destroyed cache must not cost the lease
             }
             response = dispatch(request, caller);

@@ -178,7 +178,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     private Response sized(Function<CacheState, List<CacheInfo>> selection) {
         List<Response.SizedCache> all = new ArrayList<>();
-        var unused = reads.acknowledgedIndex();
+        var _ = reads.acknowledgedIndex();
         for (CacheInfo info : selection.apply(replica.state())) {
             all.add(new Response.SizedCache(info, reads.size(info.id())));
         }

@@ -125,7 +125,7 @@ final class ResumableStream implements ChangeHistory.Reader {
         Response.ChangePage page = context.history.read(cacheId, from, null);
         if (page == null) {
             isFetching = true;
-            var unused = CompletableFuture.completedFuture(new StreamRequest.ReadChanges(cacheId, from, null))
+            var _ = CompletableFuture.completedFuture(new StreamRequest.ReadChanges(cacheId, from, null))
                     .thenComposeAsync(context.peers, context.executor)
                     .thenAcceptAsync(this::fetched, context.executor);
             return false;

@@ -62,7 +62,7 @@ public final class ResumableStreams {
         }
         if (isScheduled.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(this::reportPositions, REPORT_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = scheduler.schedule(this::reportPositions, REPORT_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }

@@ -362,7 +362,7 @@ public final class ClientLeaseManager implements LogObserver {
         // Also if it is 0: the last lease may have expired since the waiters were checked.
         long nanos = granting.nanosUntilNextExpiry(grantor.nanoTime());
         try {
-            var unused = scheduler.schedule(
+            var _ = scheduler.schedule(
                     () -> {
                         waking.set(false);
                         completeWaiters();
@@ -416,7 +416,7 @@ public final class ClientLeaseManager implements LogObserver {
             done = action.get();
             return done;
         } finally {
-            var unused = done.whenComplete((result, failure) -> suspensions.decrementAndGet());
+            var _ = done.whenComplete((result, failure) -> suspensions.decrementAndGet());
         }
     }
 

@@ -114,7 +114,7 @@ public final class ReadLeaseManager {
             return;
         }
         try {
-            var unused = CompletableFuture.runAsync(() -> renewIfDue(false), scheduler)
+            var _ = CompletableFuture.runAsync(() -> renewIfDue(false), scheduler)
                     .thenCompose(requested -> lastRequest)
                     .get(Math.min(lease.toMillis() / 2, MAX_CLIENT_WAIT_MILLIS), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
@@ -199,7 +199,7 @@ public final class ReadLeaseManager {
             return;
         }
         try {
-            var unused = holder.submit(release).get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = holder.submit(release).get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("cannot release the read lease; it will expire", e);
         } catch (InterruptedException e) {

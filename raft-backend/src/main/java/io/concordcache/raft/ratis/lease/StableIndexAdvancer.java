@@ -64,7 +64,7 @@ final class StableIndexAdvancer {
     private void schedule(Runnable again, long nanos) {
         if (nanos > 0 && waking.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(
+                var _ = scheduler.schedule(
                         () -> {
                             waking.set(false);
                             again.run();

@@ -59,6 +59,7 @@ public final class GrpcTls extends SslContext {
                         false));
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private JdkSslContext delegate() {
         Delegate now = made;
         if (now.from != tls.context()) {

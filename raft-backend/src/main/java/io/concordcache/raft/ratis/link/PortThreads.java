@@ -31,7 +31,7 @@ public final class PortThreads implements AutoCloseable {
     /** Call this after the server has stopped. Waits for the threads, because only then is the port free. */
     @Override
     public void close() {
-        boolean unused =
+        boolean _ =
                 threads.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * END_MILLIS);
         calls.shutdown();
     }

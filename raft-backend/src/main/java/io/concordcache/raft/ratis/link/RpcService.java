@@ -172,7 +172,7 @@ public final class RpcService {
                 response = CompletableFuture.failedFuture(e);
             }
             if (span != null) {
-                var unused = response.whenComplete((done, failure) -> end(span, asked, done, failure));
+                var _ = response.whenComplete((done, failure) -> end(span, asked, done, failure));
             }
             return response.whenComplete((done, failure) -> {
                         if (failure != null && FAILED.tryAcquire()) {

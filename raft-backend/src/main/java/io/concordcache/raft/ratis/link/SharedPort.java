@@ -226,7 +226,7 @@ public final class SharedPort extends NioServerSocketChannel {
                                 ? "TLS, which this member does not use"
                                 : HexFormat.of().formatHex(start));
                 if (isTls) {
-                    int unused = channel.write(ByteBuffer.wrap(ALERT));
+                    int _ = channel.write(ByteBuffer.wrap(ALERT));
                 }
                 close(channel);
                 return;
@@ -249,7 +249,7 @@ public final class SharedPort extends NioServerSocketChannel {
         pipeline().fireChannelReadComplete();
         if (connection.isOpen()) { // otherwise it has no event loop
             grpcConnections.add(connection);
-            var unused = connection.closeFuture().addListener(closed -> grpcConnections.remove(connection));
+            var _ = connection.closeFuture().addListener(closed -> grpcConnections.remove(connection));
         }
     }
 
@@ -289,7 +289,7 @@ public final class SharedPort extends NioServerSocketChannel {
         /** Closes the socket directly, bypassing the handlers and discarding unsent data. */
         void abortAfterGracePeriod() {
             try {
-                var unused = eventLoop()
+                var _ = eventLoop()
                         .schedule(() -> unsafe().close(voidPromise()), CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 LOG.debug("the event loop has stopped, and has closed its connections", e);

@@ -95,7 +95,7 @@ public final class StreamSender {
 
     private void open(long id, StreamRequest.OpenStream open) throws IOException {
         if (streams.size() >= MAX_STREAMS) {
-            var unused = link.send(
+            var _ = link.send(
                     Link.Kind.ANSWER,
                     id,
                     ResponseCodec.encode(unavailable(
@@ -304,7 +304,7 @@ public final class StreamSender {
             }
             boolean isLast = current.rest.remaining() <= FRAGMENT_BYTES;
             ByteBuffer frame = current.totalBytes <= FRAGMENT_BYTES ? current.rest : nextFragment(current);
-            var unused = link.send(Link.Kind.ANSWER, id, frame, isLast ? current.release : () -> {});
+            var _ = link.send(Link.Kind.ANSWER, id, frame, isLast ? current.release : () -> {});
             if (isLast) {
                 written(message, current.totalBytes);
             } else {

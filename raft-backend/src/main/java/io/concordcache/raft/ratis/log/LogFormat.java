@@ -51,7 +51,7 @@ final class LogFormat {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, at, end - Integer.BYTES - at)
                 .newCodedInput();
         in.enableAliasing(end - at >= SHARED_BYTES);
-        var unused = in.readRawVarint32();
+        var _ = in.readRawVarint32();
         return LogEntryProto.parseFrom(in);
     }
 

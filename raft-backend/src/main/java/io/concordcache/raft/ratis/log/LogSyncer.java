@@ -86,7 +86,7 @@ final class LogSyncer {
 
     private void schedule(long delayMillis) {
         try {
-            var unused = thread.schedule(this::sync, delayMillis, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::sync, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("fsync not scheduled: the log is closing and runs a final one", e);
         }

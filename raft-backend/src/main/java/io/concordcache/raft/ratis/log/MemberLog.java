@@ -160,7 +160,7 @@ public final class MemberLog implements RaftLog {
             syncedIndex.open(flushes.index());
         }
         if (end != null && end.getIndex() < snapshotIndex) {
-            var unused = onSnapshotInstalled(snapshotIndex);
+            var _ = onSnapshotInstalled(snapshotIndex);
         }
         replaced = snapshotIndex;
         opened = true;
@@ -365,7 +365,7 @@ public final class MemberLog implements RaftLog {
         commits.followed(index);
         Segment oldest = directory == null ? files.oldest() : null;
         if (oldest != null && oldest.last() <= index && !oldest.equals(files.newest())) {
-            var unused = purge(index);
+            var _ = purge(index);
         }
     }
 
@@ -422,7 +422,7 @@ public final class MemberLog implements RaftLog {
     @Override
     public long append(long term, RaftConfiguration configuration) {
         LogEntryProto entry = LogProtoUtils.toLogEntryProto(configuration, term, getNextIndex());
-        var unused = appendEntry(entry);
+        var _ = appendEntry(entry);
         return entry.getIndex();
     }
 
@@ -587,7 +587,7 @@ public final class MemberLog implements RaftLog {
     public void resumePurge() {
         long index = purgeRequested.get();
         if (isOpened() && files.bytesBetween(NONE, index) > 0) {
-            var unused = purge(index);
+            var _ = purge(index);
         }
     }
 

@@ -50,7 +50,7 @@ public final class CommitNotifier {
     public void schedule() {
         if (!followers.get().isEmpty() && scheduled.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(this::notifyBehind, pauseMicros, TimeUnit.MICROSECONDS);
+                var _ = scheduler.schedule(this::notifyBehind, pauseMicros, TimeUnit.MICROSECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }

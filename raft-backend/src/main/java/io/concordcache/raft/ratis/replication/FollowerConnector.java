@@ -118,7 +118,7 @@ public final class FollowerConnector {
             replaced.link.close();
         }
         try {
-            var unused = timer.schedule(() -> discard(address, spare), SPARE_SECONDS, TimeUnit.SECONDS);
+            var _ = timer.schedule(() -> discard(address, spare), SPARE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException e) {
             discard(address, spare); // the member is closing
         }

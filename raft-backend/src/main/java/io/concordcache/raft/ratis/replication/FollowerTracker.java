@@ -61,6 +61,7 @@ public final class FollowerTracker {
      * Registers an appender. Ratis creates them when this member already leads the new term
      * ({@code RaftServerImpl.changeToLeader}).
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public synchronized void add(RaftServer.Division division, LeaderState state, LogAppender appender) {
         Leadership known = lead;
         if (known == null || known.state != state) {

@@ -83,7 +83,7 @@ final class HeartbeatLink {
 
     private void checkAfter(long millis) {
         try {
-            var unused = timer.schedule(this::check, millis, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::check, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // the member is closing
         }
@@ -120,7 +120,7 @@ final class HeartbeatLink {
         try {
             var heartbeat =
                     appender.getLeaderState().newAppendEntriesRequestProto(appender.getFollower(), List.of(), null, 0);
-            var unused = RaftFrames.send(to, Link.Kind.APPEND_ENTRIES, 0, heartbeat);
+            var _ = RaftFrames.send(to, Link.Kind.APPEND_ENTRIES, 0, heartbeat);
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} could not send a heartbeat", appender, e);
             to.close();
@@ -193,7 +193,7 @@ final class HeartbeatLink {
             }
             AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(LinkServer.in(body));
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
-                var unused = appender.onFollowerTerm(reply.getTerm());
+                var _ = appender.onFollowerTerm(reply.getTerm());
             } else {
                 appender.getFollower().updateLastRpcResponseTime();
             }

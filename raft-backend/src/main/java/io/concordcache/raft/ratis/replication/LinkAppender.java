@@ -219,7 +219,7 @@ public final class LinkAppender extends LogAppenderBase {
         }
         if (batchScheduled.compareAndSet(false, true)) {
             try {
-                var unused = timer.schedule(
+                var _ = timer.schedule(
                         () -> {
                             batchScheduled.set(false);
                             sendNow();
@@ -391,7 +391,7 @@ public final class LinkAppender extends LogAppenderBase {
                     Thread.sleep(pause);
                 } else {
                     long wait = Math.max(1, Math.min(LONGEST_WAIT_MILLIS, getHeartbeatWaitTimeMs()));
-                    var unused = getEventAwaitForSignal().await(wait, TimeUnit.MILLISECONDS);
+                    var _ = getEventAwaitForSignal().await(wait, TimeUnit.MILLISECONDS);
                 }
             }
         } finally {
@@ -419,7 +419,7 @@ public final class LinkAppender extends LogAppenderBase {
             }
             lock.lock();
             try {
-                var unused = sendAll(to, Long.MAX_VALUE);
+                var _ = sendAll(to, Long.MAX_VALUE);
             } finally {
                 lock.unlock();
             }

@@ -357,11 +357,11 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             boolean isHeartbeat = request.getEntriesCount() == 0;
             // A heartbeat without a previous entry commits nothing, and its thread must stay free: see HeartbeatLink.
             if (isHeartbeat && request.hasPreviousLog()) {
-                var unused = reply.thenAccept(appended -> apply(request));
+                var _ = reply.thenAccept(appended -> apply(request));
             }
             respond(Link.Kind.APPEND_ENTRIES_REPLY, id, reply.thenApply(LinkServer::bytes));
             if (!isHeartbeat) {
-                var unused = reply.thenAccept(appended -> apply(request));
+                var _ = reply.thenAccept(appended -> apply(request));
             }
         }
 
@@ -444,7 +444,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
          */
         private void respond(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
             boolean mayBlock = reply.isDone() || kind != Link.Kind.ANSWER;
-            var unused = reply.whenComplete((body, failure) -> {
+            var _ = reply.whenComplete((body, failure) -> {
                 if (isClosing(failure)) {
                     link.close(); // looks like a stopped process to the peer; a shutdown is not an error to report
                     return;

@@ -106,14 +106,12 @@ final class SnapshotSender implements Link.Receiver {
 
     private boolean handleReply(InstallSnapshotReplyProto reply) throws IOException {
         FollowerInfo follower = appender.getFollower();
-        switch (reply.getResult()) {
+        return switch (reply.getResult()) {
             case SUCCESS -> {
                 follower.setAttemptedToInstallSnapshot();
-                return true;
+                yield true;
             }
-            case IN_PROGRESS -> {
-                return true;
-            }
+            case IN_PROGRESS -> true;
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
                 // It has committed at least this far. Its reply to a chunk omits the index, which reads as 0.
                 long index = Math.max(snapshot.getTermIndex().getIndex(), reply.getSnapshotIndex());
@@ -121,14 +119,14 @@ final class SnapshotSender implements Link.Receiver {
                 follower.setAttemptedToInstallSnapshot();
                 appender.getLeaderState().onFollowerCommitIndex(follower, index);
                 follower.updateNextIndex(index + 1);
-                return false;
+                yield false;
             }
             case NOT_LEADER -> {
-                var unused = appender.onFollowerTerm(reply.getTerm());
-                return false;
+                var _ = appender.onFollowerTerm(reply.getTerm());
+                yield false;
             }
             default -> throw new IOException("the follower rejected the snapshot: " + reply.getResult());
-        }
+        };
     }
 
     @Override

@@ -117,7 +117,7 @@ public final class CommitCoordinator {
 
     /** Completes a write once it is stable, so that no reader can still see the previous value. */
     void acknowledge(CompletableFuture<AppendResult> caller, AppendResult logged) {
-        var unused = awaitStable(logged.index()).whenComplete((reached, failure) -> {
+        var _ = awaitStable(logged.index()).whenComplete((reached, failure) -> {
             if (failure == null) {
                 caller.complete(logged);
             } else {

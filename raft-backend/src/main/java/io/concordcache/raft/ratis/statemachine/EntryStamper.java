@@ -72,7 +72,7 @@ final class EntryStamper {
     void stampVersions(TransactionContext transaction, long lastStamp) {
         Object context = transaction.getStateMachineContext();
         if (context instanceof DecodedEntryCache.Written written) {
-            var unused = forecast.next(written.entry(), lastStamp);
+            var _ = forecast.next(written.entry(), lastStamp);
         } else if (context instanceof PredictedEntry predicted) {
             transaction.setStateMachineContext(predicted.at(forecast.next(predicted.entry(), lastStamp)));
         }

@@ -31,7 +31,7 @@ final class ForcedConfiguration {
                         .addAllPeers(protos(membership.voters()))
                         .addAllListeners(protos(membership.replicas())))
                 .build();
-        var unused = log.appendEntry(entry).join();
+        var _ = log.appendEntry(entry).join();
         internals.configured(entry);
     }
 

@@ -97,7 +97,7 @@ public final class RatisInternals {
 
     private static void call(MethodHandle method, Object... arguments) {
         try {
-            var unused = method.invokeWithArguments(arguments);
+            var _ = method.invokeWithArguments(arguments);
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {

@@ -298,7 +298,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             snapshots.recorder().beforeRaftEntry(term, index, state());
             continuity.raftEntryApplied(term);
             super.notifyTermIndexUpdated(term, index);
-            var unused = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
+            var _ = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
             listener.raftEntry(state(), index);
             applied.advanceTo(index);

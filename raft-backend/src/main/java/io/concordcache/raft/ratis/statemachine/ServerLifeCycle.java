@@ -57,7 +57,7 @@ final class ServerLifeCycle extends LifeCycle {
 
     private void closeAndLogFailure(CheckedRunnable<?> close) {
         try {
-            var unused = super.checkStateAndClose(close);
+            var _ = super.checkStateAndClose(close);
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {

@@ -127,7 +127,7 @@ final class SnapshotTaker {
     long announce() {
         SingleFileSnapshotInfo latest = written;
         if (latest != null) {
-            var unused = storage.updateLatestSnapshot(latest);
+            var _ = storage.updateLatestSnapshot(latest);
         }
         if (!hasFiles()) {
             return lastIndex.get();
@@ -241,7 +241,7 @@ final class SnapshotTaker {
     private void write(StateView view, PendingBackup copy) {
         try (view) {
             OutputStream out = new BufferedOutputStream(copy.out, BUFFER);
-            var unused = SnapshotCodec.writeBackup(view, settings.clusterName(), out);
+            var _ = SnapshotCodec.writeBackup(view, settings.clusterName(), out);
             out.flush();
         } catch (IOException | RuntimeException e) {
             copy.written.completeExceptionally(e);

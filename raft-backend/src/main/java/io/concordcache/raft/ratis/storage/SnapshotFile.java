@@ -56,7 +56,7 @@ public record SnapshotFile(Path file, long index) {
 
     static boolean isIntact(Path file, String clusterName) throws IOException {
         try {
-            var unused = SnapshotCodec.verify(file, clusterName).sum((key, entry) -> 0);
+            var _ = SnapshotCodec.verify(file, clusterName).sum((key, entry) -> 0);
             return true;
         } catch (CorruptDataException e) {
             LOG.debug("{}", e.getMessage());
@@ -98,7 +98,7 @@ public record SnapshotFile(Path file, long index) {
                         file);
                 Files.deleteIfExists(checksumFile(file));
                 if (isIntact(file, clusterName)) {
-                    var unused = saveChecksum(file);
+                    var _ = saveChecksum(file);
                 }
             }
         }

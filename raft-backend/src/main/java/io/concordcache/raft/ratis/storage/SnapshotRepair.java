@@ -105,7 +105,7 @@ public final class SnapshotRepair {
                 }
                 ByteBuffer content = ByteBuffer.wrap(last.content().unwrap());
                 while (content.hasRemaining()) {
-                    var unused = file.write(content);
+                    var _ = file.write(content);
                 }
             } while (file.position() < last.length());
         }
@@ -116,7 +116,7 @@ public final class SnapshotRepair {
         Path target = snapshots.resolve(SimpleStateMachineStorage.getSnapshotFileName(last.term(), last.index()));
         DurableFiles.syncFile(temporary);
         DurableFiles.move(temporary, target);
-        var unused = SnapshotFile.saveChecksum(target);
+        var _ = SnapshotFile.saveChecksum(target);
         for (SnapshotFile old : damaged) {
             if (!old.file().equals(target)) {
                 Files.deleteIfExists(SnapshotFile.checksumFile(old.file()));

@@ -200,7 +200,7 @@ final class FollowerAckGuard {
      */
     private void awaitWritten() throws IOException {
         try {
-            var unused = settled.get(writeTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = settled.get(writeTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             LOG.debug("installing a snapshot although log writes are still pending", e);
         } catch (ExecutionException e) {

@@ -349,7 +349,7 @@ public final class HookedRpcType implements RpcType {
         /** Ratis would also notify all appenders and watch requests; Concord uses no watch requests. */
         @Override
         public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
-            var unused = follower.updateCommitIndex(commitIndex);
+            var _ = follower.updateCommitIndex(commitIndex);
         }
 
         @Override

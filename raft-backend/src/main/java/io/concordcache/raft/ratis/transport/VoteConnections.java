@@ -30,7 +30,7 @@ public final class VoteConnections {
     public void open(Member other) throws IOException {
         RaftPeerId to = RaftPeers.raftId(other.id());
         // A pre-vote with an empty log, which has no effect whatever the response.
-        var unused = server.getServerRpc()
+        var _ = server.getServerRpc()
                 .requestVote(RequestVoteRequestProto.newBuilder()
                         .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(self, to))
                         .setPreVote(true)

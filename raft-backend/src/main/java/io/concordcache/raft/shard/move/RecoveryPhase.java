@@ -78,7 +78,7 @@ final class RecoveryPhase {
                     continue;
                 }
                 if (status != Outcome.Status.HELD) {
-                    var unused = mover.execute(
+                    var _ = mover.execute(
                             shard, new ControlCommand.DestroyCache(orphan.info().id()));
                 }
                 changed = true;

@@ -87,7 +87,7 @@ class ChangeHistoryTest {
     @Test
     void unreadChangesStayLongerButWithinTheBudget() {
         history.watch(2);
-        var unused = history.add(1, new StalledReader(0));
+        var _ = history.add(1, new StalledReader(0));
         for (int index = 1; index <= 30; index++) {
             expire(1, index, 100);
             assertThat(memory.use().bufferBytes()).isLessThan(18 * MB);
@@ -131,7 +131,7 @@ class ChangeHistoryTest {
     void localListenersSkipAReplayAndLearnOfRealGaps() {
         List<String> heard = new ArrayList<>();
         LocalListeners listeners = new LocalListeners();
-        var unused = listeners.add(1, new ChangeListener() {
+        var _ = listeners.add(1, new ChangeListener() {
             @Override
             public void changed(Change change) {
                 heard.add("at " + change.stamp());

@@ -38,7 +38,7 @@ class IncarnationFilesTest {
     }
 
     private Path store(Member member, String entries) throws IOException {
-        var unused = IdentityFile.of(directory, member);
+        var _ = IdentityFile.of(directory, member);
         return Files.writeString(
                 Files.createDirectories(group.resolve("current")).resolve("log_0-1"), entries);
     }
@@ -48,7 +48,7 @@ class IncarnationFilesTest {
         Path log = store(SELF, "old");
         files.retire(new LogPosition(1, 5));
         assertThat(log).doesNotExist();
-        var unused = IdentityFile.of(directory, NEXT);
+        var _ = IdentityFile.of(directory, NEXT);
         Files.createDirectories(group);
         files.retire(new LogPosition(1, 5)); // a second attempt must not replace the data by nothing
 
@@ -138,7 +138,7 @@ class IncarnationFilesTest {
     /** Release 0.2.0 did not record the configuration. */
     @Test
     void aGroupWithoutEntriesOrConfigurationIsDiscarded() throws IOException {
-        var unused = IdentityFile.of(directory, SELF);
+        var _ = IdentityFile.of(directory, SELF);
         Files.createDirectories(group);
 
         assertThat(files.resume(CLUSTER)).isEqualTo(SELF);
@@ -167,7 +167,7 @@ class IncarnationFilesTest {
         Files.move(group, retired.resolve(group.getFileName()));
         Files.move(directory.resolve(ClusterSettings.MEMBER_FILE), retired.resolve(ClusterSettings.MEMBER_FILE));
 
-        var unused = files.resume(CLUSTER);
+        var _ = files.resume(CLUSTER);
         files.deleteRetired();
         store(NEXT, "new");
 
@@ -184,7 +184,7 @@ class IncarnationFilesTest {
         Files.move(retired.resolve(group.getFileName()), directory.resolve(group.getFileName() + ".deleted"));
 
         assertThat(files.restorable(CLUSTER)).isNull();
-        var unused = files.resume(CLUSTER);
+        var _ = files.resume(CLUSTER);
         files.deleteRetired();
 
         assertThat(directory).isEmptyDirectory();

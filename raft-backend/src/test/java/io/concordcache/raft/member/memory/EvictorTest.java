@@ -124,7 +124,7 @@ class EvictorTest {
 
     private void awaitQuiet() {
         Awaitility.await().until(() -> {
-            var unused = scheduler.submit(() -> {}).get(); // earlier tasks have finished
+            var _ = scheduler.submit(() -> {}).get(); // earlier tasks have finished
             return scheduler.getQueue().isEmpty();
         });
     }

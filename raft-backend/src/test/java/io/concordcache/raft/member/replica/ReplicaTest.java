@@ -232,7 +232,7 @@ class ReplicaTest {
         RaftServer.Division server =
                 replica.stateMachine().getServer().get().getDivision(RatisMember.groupId(settings.clusterName()));
         Thread appending = new Thread(() -> {
-            var unused = replica.member().append(LogEntry.registration(0)); // the appending thread also applies
+            var _ = replica.member().append(LogEntry.registration(0)); // the appending thread also applies
         });
         appending.start();
         applying.await();

@@ -137,7 +137,7 @@ class ChangeStreamsTest {
         Connection quiet = new Connection();
         ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
         Subscriptions subscriptions = new Subscriptions();
-        var unused = subscriptions.add(2, stream);
+        var _ = subscriptions.add(2, stream);
         stream.begin(0, 0);
         for (long index = 1; index <= 10; index++) {
             Change.Kind kind = index == 3 ? Change.Kind.REMOVED : Change.Kind.UPDATED;

@@ -69,7 +69,7 @@ class ClientLeaseManagerTest {
         open(Duration.ofMinutes(10), () -> {});
         CompletableFuture<Void> action = new CompletableFuture<>();
 
-        var unused = leases.withoutLeases(() -> action);
+        var _ = leases.withoutLeases(() -> action);
         assertThat(grant("client")).isEqualTo(SubLeaseGrant.NO_LEASE);
 
         action.completeExceptionally(new IOException("failed"));
@@ -130,7 +130,7 @@ class ClientLeaseManagerTest {
         writeMarker(Duration.ofMinutes(10));
         open(Duration.ofSeconds(1), () -> {});
 
-        var unused = grant("client");
+        var _ = grant("client");
 
         assertThat(marker()).hasContent(String.valueOf(Duration.ofMinutes(10).toNanos()));
     }

@@ -132,7 +132,7 @@ final class ModelCluster implements ModelClient.Cluster {
     }
 
     private void awaitFollower(long index) {
-        var unused = follower.clients.await(index).thenRun(() -> matched(index));
+        var _ = follower.clients.await(index).thenRun(() -> matched(index));
     }
 
     /** A heartbeat to a follower that was the leader before, and has committed its whole log. */

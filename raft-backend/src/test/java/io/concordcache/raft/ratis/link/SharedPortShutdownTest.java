@@ -123,7 +123,7 @@ class SharedPortShutdownTest {
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .build();
-        var unused = ClientCalls.blockingServerStreamingCall(
+        var _ = ClientCalls.blockingServerStreamingCall(
                 client.newCall(STREAM, CallOptions.DEFAULT), BytesValue.getDefaultInstance());
     }
 

@@ -65,7 +65,7 @@ class StreamSenderTest {
     private volatile Duration maxPause = Duration.ofMinutes(1);
 
     StreamSenderTest() throws IOException {
-        var unused = executor.submit(() -> {
+        var _ = executor.submit(() -> {
             while (true) {
                 Socket socket = port.accept();
                 socket.getInputStream().skipNBytes(Handshake.magic().length);
@@ -95,7 +95,7 @@ class StreamSenderTest {
                 if (RequestCodec.decode(body).request() instanceof StreamRequest.StreamControl control) {
                     sender.received(id, control);
                 } else {
-                    var unused = link.send(Link.Kind.ANSWER, id, ResponseCodec.encode(new Response.Done()));
+                    var _ = link.send(Link.Kind.ANSWER, id, ResponseCodec.encode(new Response.Done()));
                 }
             }
 

@@ -122,7 +122,7 @@ class MemberLogDurabilityTest extends MemberLogFixture {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
             join(log.append(entries(1, 0, 5)));
             CompletableFuture<Void> release = holdFsync(log);
-            var unused = log.append(entries(1, 6, 9));
+            var _ = log.append(entries(1, 6, 9));
             long beforeTruncation = SyncedIndexFile.read(current());
             log.truncate(4).join();
             long afterTruncation = SyncedIndexFile.read(current());
@@ -138,7 +138,7 @@ class MemberLogDurabilityTest extends MemberLogFixture {
     void acknowledgedWritesSurviveAPowerLoss(@TempDir Path after) throws Exception {
         Random random = new Random(1);
         List<LogEntryProto> model = new ArrayList<>();
-        var unused = storage(); // formats the directory
+        var _ = storage(); // formats the directory
         try (PowerLossFiles disk = new PowerLossFiles(current());
                 MemberLog log = open(Durability.FSYNC, -1)) {
             long term = 0;
@@ -246,7 +246,7 @@ class MemberLogDurabilityTest extends MemberLogFixture {
             CountDownLatch written = new CountDownLatch(1);
             Thread writer = new Thread(() -> {
                 for (long index = 0; log.isOpened(); index++) {
-                    var unused = log.append(List.of(entry(index, index, 10)));
+                    var _ = log.append(List.of(entry(index, index, 10)));
                     written.countDown();
                 }
             });

@@ -59,7 +59,7 @@ class MemberLogTest extends MemberLogFixture {
                     case 2 -> {
                         if (!model.isEmpty()) {
                             long upTo = model.get(random.nextInt(model.size())).getIndex();
-                            var unused = log.updateCommitIndex(upTo, term, false);
+                            var _ = log.updateCommitIndex(upTo, term, false);
                             committed = Math.max(committed, upTo);
                             log.followed(upTo);
                             log.purge(upTo).join();

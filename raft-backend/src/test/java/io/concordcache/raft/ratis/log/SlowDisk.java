@@ -23,7 +23,7 @@ public final class SlowDisk implements AutoCloseable {
             if (path.startsWith(root) && path.getFileName().toString().startsWith(prefix)) {
                 hasDelayed = true;
                 try {
-                    var unused = closed.await(latency.toNanos(), TimeUnit.NANOSECONDS);
+                    var _ = closed.await(latency.toNanos(), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }

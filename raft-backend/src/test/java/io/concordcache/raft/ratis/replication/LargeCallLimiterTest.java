@@ -33,7 +33,7 @@ class LargeCallLimiterTest {
     @Test
     void aStalledPermitExpires() throws Exception {
         LargeCallLimiter limiter = new LargeCallLimiter(() -> 10, SHORT, LONG);
-        var unused = limiter.acquire(10);
+        var _ = limiter.acquire(10);
 
         assertThat(limiter.acquire(10)).isNotNull();
     }
@@ -41,7 +41,7 @@ class LargeCallLimiterTest {
     @Test
     void theWaitIsBounded() throws Exception {
         LargeCallLimiter limiter = new LargeCallLimiter(() -> 10, LONG, SHORT);
-        var unused = limiter.acquire(6);
+        var _ = limiter.acquire(6);
 
         assertThatThrownBy(() -> limiter.acquire(6))
                 .isInstanceOf(IOException.class)

@@ -162,7 +162,7 @@ class LinkAppenderTest {
     @Test
     void lowPriorityEntriesAreBatched() {
         CountDownLatch test = new CountDownLatch(1);
-        var unused = timer.submit(() -> test.await(1, TimeUnit.MINUTES)); // nothing else runs meanwhile
+        var _ = timer.submit(() -> test.await(1, TimeUnit.MINUTES)); // nothing else runs meanwhile
         await().until(() -> timer.getQueue().isEmpty());
         appender.notifyLogAppender();
         assertThat(timer.getQueue()).isEmpty();

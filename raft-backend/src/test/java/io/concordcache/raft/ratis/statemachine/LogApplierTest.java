@@ -119,7 +119,7 @@ class LogApplierTest {
     @Test
     void appliesWhatIsCommittedOnceAndInOrder() {
         append(0, 9);
-        var unused = log.updateCommitIndex(5, 1, false);
+        var _ = log.updateCommitIndex(5, 1, false);
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 5));
         unused = log.updateCommitIndex(9, 1, false);
@@ -133,7 +133,7 @@ class LogApplierTest {
     @Test
     void onlyRatisWaitsForTheThrottle() {
         append(0, 3);
-        var unused = log.updateCommitIndex(3, 1, false);
+        var _ = log.updateCommitIndex(3, 1, false);
         throttled = true;
         applier.advance();
         assertThat(done).isEmpty();
@@ -149,7 +149,7 @@ class LogApplierTest {
     @Test
     void appliesNothingAfterAHalt() {
         append(0, 3);
-        var unused = log.updateCommitIndex(3, 1, false);
+        var _ = log.updateCommitIndex(3, 1, false);
         assertThat(applier.halt()).isTrue();
         applier.advance();
         applier.follow(entry(0));
@@ -167,7 +167,7 @@ class LogApplierTest {
                         .build()))
                 .forEach(written -> written.join());
         append(3, 4);
-        var unused = log.updateCommitIndex(4, 1, false);
+        var _ = log.updateCommitIndex(4, 1, false);
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 1));
         applier.exclusively(() -> applied.advanceTo(2));
@@ -178,7 +178,7 @@ class LogApplierTest {
     @Test
     void aThreadHoldingTheServerLockDefersToRatis() {
         append(0, 3);
-        var unused = log.updateCommitIndex(3, 1, false);
+        var _ = log.updateCommitIndex(3, 1, false);
         synchronized (serverLock) {
             applier.advance();
         }
@@ -190,7 +190,7 @@ class LogApplierTest {
     @Test
     void appliesNothingThatASnapshotReplaces() {
         append(0, 9);
-        var unused = log.updateCommitIndex(3, 1, false);
+        var _ = log.updateCommitIndex(3, 1, false);
         applier.advance();
         log.onSnapshotInstalled(7).join(); // the file extends beyond the snapshot, so it stays
         applier.advance();
@@ -204,7 +204,7 @@ class LogApplierTest {
     @Test
     void stopsAfterAFailedEntry() {
         append(0, 20);
-        var unused = log.updateCommitIndex(20, 1, false);
+        var _ = log.updateCommitIndex(20, 1, false);
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 12));
         assertThat(followed).hasPositiveValue();

@@ -54,7 +54,7 @@ class SnapshotThrottleTest {
 
     private void write(int keys) {
         for (int i = 0; i < keys; i++) {
-            var unused = apply(new Command.Write(cache, Bytes.wrap(new byte[] {(byte) i}), Condition.ANY, PUT));
+            var _ = apply(new Command.Write(cache, Bytes.wrap(new byte[] {(byte) i}), Condition.ANY, PUT));
         }
     }
 
@@ -69,7 +69,7 @@ class SnapshotThrottleTest {
 
     @Test
     void retainedValuesAreCountedAndMayUseWhatTheDataLeaves() {
-        var unused = snapshotOf(40);
+        var _ = snapshotOf(40);
         write(40);
         assertThat(budget.use().bufferBytes()).isBetween(40L * VALUE_BYTES, 41L * VALUE_BYTES);
         assertThat(throttle.isActive()).isFalse();
@@ -79,7 +79,7 @@ class SnapshotThrottleTest {
 
     @Test
     void aFullStoreIsPacedWithBoundedPauses() {
-        var unused = snapshotOf(85);
+        var _ = snapshotOf(85);
         write(12);
         assertThat(throttle.isActive()).isTrue();
         throttle.pause();

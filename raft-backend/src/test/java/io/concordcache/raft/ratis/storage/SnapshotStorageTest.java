@@ -46,7 +46,7 @@ class SnapshotStorageTest {
 
     private void writeWithChecksums(long... indexes) throws IOException {
         for (long index : indexes) {
-            var unused = SnapshotFile.saveChecksum(write(index));
+            var _ = SnapshotFile.saveChecksum(write(index));
         }
     }
 

@@ -93,7 +93,7 @@ class FollowerAckGuardTest {
 
     private static void append(FollowerAckGuard log, AppendEntriesRequestProto request) {
         try {
-            var unused = log.append(request);
+            var _ = log.append(request);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -179,7 +179,7 @@ class FollowerAckGuardTest {
         append(careful, request(5, 1, 1));
         Thread leader = new Thread(() -> {
             try {
-                var unused = careful.installSnapshot(LAST_PIECE);
+                var _ = careful.installSnapshot(LAST_PIECE);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -196,7 +196,7 @@ class FollowerAckGuardTest {
     void aSnapshotEndsTheWaitForEarlierWrites() throws Exception {
         FollowerAckGuard log = new FollowerAckGuard(server, Duration.ZERO);
         append(log, request(5, 1, 1));
-        var unused = log.installSnapshot(LAST_PIECE);
+        var _ = log.installSnapshot(LAST_PIECE);
         CompletableFuture<AppendEntriesReplyProto> next = log.append(request(5, 9, 9));
         server.answers.get(1).complete(SUCCESS);
         assertThat(next).isCompletedWithValue(SUCCESS);

@@ -135,7 +135,7 @@ class FollowerLogSimulationTest {
                 List<Long> sent = List.copyOf(peer.log);
                 int first = 1 + chance.nextInt(Math.min(matches[0] + 1, sent.size()));
                 try {
-                    var unused = log.append(request(led, first, sent))
+                    var _ = log.append(request(led, first, sent))
                             .thenAccept(reply -> replied(peer, led, sent, reply, matches));
                 } catch (IOException e) {
                     // as if it had not arrived

@@ -172,7 +172,7 @@ class RebalanceRoundTest {
             }
         };
 
-        var unused = new RebalanceRound(recording, MoveLimits.INITIAL, topology -> true).run();
+        var _ = new RebalanceRound(recording, MoveLimits.INITIAL, topology -> true).run();
 
         assertThat(repairs).containsExactly("home waits", added.name + " waits", added.name + " adopts");
     }

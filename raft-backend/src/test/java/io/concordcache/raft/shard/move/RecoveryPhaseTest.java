@@ -151,7 +151,7 @@ class RecoveryPhaseTest {
     void aForgottenCacheWhoseNameIsTakenIsKeptUntilARepair() {
         cluster.advanceClocks(10_000);
         home.startEmpty();
-        var unused = new AcknowledgedWrites(cluster, "cache");
+        var _ = new AcknowledgedWrites(cluster, "cache");
         announce();
 
         assertThat(runUntilIdle()).contains("another cache has that name now");
@@ -209,7 +209,7 @@ class RecoveryPhaseTest {
     void aShardDoesNotJoinAnotherClusterThatHasCaches() {
         home.address = "elsewhere:7000";
         home.startEmpty();
-        var unused = new AcknowledgedWrites(cluster, "unrelated");
+        var _ = new AcknowledgedWrites(cluster, "unrelated");
 
         assertThat(AnnouncementPolicy.announce(added.describe(), home.describe(), shard -> true)
                         .problem())

@@ -89,7 +89,7 @@ final class SimulatedShard {
     private static CacheMachine read(byte[] snapshot, long stamp) {
         CacheMachine restored = new CacheMachine(CommandCodec::decodeCommand);
         try {
-            var unused = SnapshotCodec.read(new ByteArrayInputStream(snapshot), restored.restore(stamp));
+            var _ = SnapshotCodec.read(new ByteArrayInputStream(snapshot), restored.restore(stamp));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -208,7 +208,7 @@ final class SimulatedShard {
     private static byte[] write(StateView view) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            var unused = SnapshotCodec.write(view, "simulation", out);
+            var _ = SnapshotCodec.write(view, "simulation", out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

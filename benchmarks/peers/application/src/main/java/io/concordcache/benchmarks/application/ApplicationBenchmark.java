@@ -242,7 +242,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
                 states.isEmpty() ? EnumSet.allOf(UserComparison.State.class) : EnumSet.copyOf(states);
         try {
             for (Deployment deployment : deployments) {
-                var unused = started(List.of(deployment));
+                var _ = started(List.of(deployment));
                 users.measure(deployment, wanted);
                 deployment.stop();
             }

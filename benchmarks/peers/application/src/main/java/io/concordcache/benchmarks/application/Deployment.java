@@ -113,7 +113,7 @@ final class Deployment {
     /** Fails if a failover has changed what is measured. */
     void checkLeader() throws BenchmarkFailedException {
         if (column.hasCluster()) {
-            var unused = cluster().leader();
+            var _ = cluster().leader();
         }
     }
 
@@ -234,7 +234,7 @@ final class Deployment {
             started.awaitResponse(Testbed.TIMEOUT);
             // The readiness check, without which class loading would dominate the latency.
             for (Action action : Traffic.PAGES) {
-                var unused = send(started, new Request(action, Shop.PRODUCTS - 1));
+                var _ = send(started, new Request(action, Shop.PRODUCTS - 1));
             }
             serving.put(number, started);
             Thread.sleep(BETWEEN_RESTARTS_MILLIS);

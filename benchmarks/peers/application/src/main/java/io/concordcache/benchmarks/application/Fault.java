@@ -40,7 +40,7 @@ enum Fault {
         // Hanging servers take long to observe, and when an unlock is awaited makes no difference to them.
         List<Integer> servers = column == Column.AWAITED ? List.of() : column.servers();
         return switch (this) {
-            case NONE -> List.of(unused -> {});
+            case NONE -> List.of(_ -> {});
             case ONE_SERVER ->
                 servers.stream().map(server -> hang(List.of(server), 3)).toList();
             case ALL_SERVERS -> servers.isEmpty() ? List.of() : List.of(hang(servers, 6));

@@ -70,7 +70,7 @@ final class RoundTripComparison {
     /** Measures only the round trips of the three basic writes. */
     List<Figure> commits() throws Exception {
         for (Deployment shop : deployments) {
-            testbed.withRoundTrip(WARM_UP_ROUND_TRIP, unused -> warmUp(shop));
+            testbed.withRoundTrip(WARM_UP_ROUND_TRIP, _ -> warmUp(shop));
             count("round trips of a checkout", shop, Action.CHECKOUT);
             count("round trips to lock and update a row", shop, UPDATE.action());
             count("round trips of an insert into an unqueried table", shop, INSERT.action());
@@ -87,7 +87,7 @@ final class RoundTripComparison {
     }
 
     List<Figure> all() throws Exception {
-        var unused = commits();
+        var _ = commits();
         measureRareReads();
         measureCommits();
         for (Fault fault : List.of(Fault.NONE, Fault.ONE_SERVER, Fault.ALL_SERVERS)) {
@@ -101,7 +101,7 @@ final class RoundTripComparison {
         long first = FIRST_COUNTED_PRODUCT + (action == Action.CHECKOUT ? 0L : 100L);
         int transactions = COUNTED_PER_ROUND * shop.column().instances();
         List<Double> roundTrips = new ArrayList<>();
-        testbed.withRoundTrip(WARM_UP_ROUND_TRIP, unused -> {
+        testbed.withRoundTrip(WARM_UP_ROUND_TRIP, _ -> {
             for (int i = 0; i < rounds * transactions; i++) {
                 Request page = new Request(Action.DETAIL, first + i);
                 for (int view = 0; view < 2 * shop.column().instances(); view++) {
@@ -110,7 +110,7 @@ final class RoundTripComparison {
             }
         });
         Users users = new Users(CONCURRENT_USERS, Duration.ZERO, user -> () -> new Request(action, 10L * user));
-        var unusedToo = users.run(shop, REHEARSAL).samples().checked();
+        var _ = users.run(shop, REHEARSAL).samples().checked();
         testbed.withRoundTrip(COUNTED_ROUND_TRIP, roundTrip -> {
             long product = first;
             for (int round = 0; round < rounds; round++) {
@@ -151,13 +151,13 @@ final class RoundTripComparison {
 
     /** Compiles the code and opens the connections. */
     private void warmUp(Deployment shop) throws Exception {
-        var unused = repeat(shop, BRANDS, 1, instance -> {});
+        var _ = repeat(shop, BRANDS, 1, instance -> {});
         ThroughputTrend trend = new ThroughputTrend(rounds * WARM_UP_INTERVALS_PER_ROUND);
         Users users = new Users(CONCURRENT_USERS, Duration.ZERO, user -> {
             AtomicInteger turn = new AtomicInteger(user);
             return () -> new Request(WARM_UP_ACTIONS.get(turn.getAndIncrement() % WARM_UP_ACTIONS.size()), 10L * user);
         });
-        var unusedToo = users.warmUp(shop, trend, WARM_UP_INTERVAL);
+        var _ = users.warmUp(shop, trend, WARM_UP_INTERVAL);
         if (!trend.isSettled()) {
             unsettled.add(shop.column());
         }
@@ -181,7 +181,7 @@ final class RoundTripComparison {
     private static double hotRow(Deployment shop) throws Exception {
         Timeline timeline =
                 new Users(CONCURRENT_USERS, Duration.ZERO, user -> () -> UPDATE).run(shop, Duration.ofSeconds(1));
-        var unused = timeline.samples().checked();
+        var _ = timeline.samples().checked();
         return timeline.meanIntervalNanos();
     }
 

@@ -117,7 +117,7 @@ final class UserComparison {
     }
 
     private void add(State state, List<Figure> more) {
-        figures.computeIfAbsent(state, unused -> new ArrayList<>()).addAll(more);
+        figures.computeIfAbsent(state, _ -> new ArrayList<>()).addAll(more);
     }
 
     /** Returns the figures of the slow network, which have a table of their own. */
@@ -154,7 +154,7 @@ final class UserComparison {
         Phases.concurrently(IntStream.range(0, USERS).boxed().toList(), user -> {
             try (UserConnection connection = shop.connect(user)) {
                 for (int product = user / 2; product < Shop.PRODUCTS; product += USERS / 2) {
-                    var unused = connection.send(new Request(Action.DETAIL, product));
+                    var _ = connection.send(new Request(Action.DETAIL, product));
                 }
             }
         });
@@ -184,8 +184,7 @@ final class UserComparison {
 
     private List<Figure> slowNetwork(Deployment shop) throws Exception {
         List<Figure> measured = new ArrayList<>();
-        testbed.withRoundTrip(
-                SLOW_ROUND_TRIP, unused -> measured.addAll(fullLoad(shop, ROUND.multipliedBy(3L * rounds))));
+        testbed.withRoundTrip(SLOW_ROUND_TRIP, _ -> measured.addAll(fullLoad(shop, ROUND.multipliedBy(3L * rounds))));
         return measured;
     }
 
@@ -194,7 +193,7 @@ final class UserComparison {
         IdleCpuMeter idle = new IdleCpuMeter();
         ProcessCpuMeter cpu = new ProcessCpuMeter(shop);
         ReplicationMeter replication = shop.column().hasCluster() ? new ReplicationMeter(shop, testbed) : null;
-        Timeline whole = users(Duration.ZERO, UnaryOperator.identity()).runDuring(shop, unused -> {
+        Timeline whole = users(Duration.ZERO, UnaryOperator.identity()).runDuring(shop, _ -> {
             Thread.sleep(RAMP_UP.toMillis());
             idle.start();
             cpu.start();
@@ -281,7 +280,7 @@ final class UserComparison {
     }
 
     private void count(Column column, Timeline timeline) {
-        Samples total = totals.computeIfAbsent(column, unused -> new Samples());
+        Samples total = totals.computeIfAbsent(column, _ -> new Samples());
         timeline.entries().forEach(entry -> total.add(entry.sample()));
     }
 }

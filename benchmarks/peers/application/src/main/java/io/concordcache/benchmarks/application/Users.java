@@ -23,12 +23,12 @@ import java.util.function.Supplier;
  */
 record Users(int count, Duration thinkTime, IntFunction<Supplier<Request>> requests) {
     Timeline run(Deployment deployment, Duration duration) throws Exception {
-        return runDuring(deployment, unused -> Thread.sleep(duration.toMillis()));
+        return runDuring(deployment, _ -> Thread.sleep(duration.toMillis()));
     }
 
     /** Sends requests until the trend of their throughput ends the warm-up. */
     Timeline warmUp(Deployment deployment, ThroughputTrend trend, Duration interval) throws Exception {
-        Timeline timeline = runDuring(deployment, unused -> {
+        Timeline timeline = runDuring(deployment, _ -> {
             while (!trend.isOver()) {
                 long before = deployment.successes();
                 long began = System.nanoTime();

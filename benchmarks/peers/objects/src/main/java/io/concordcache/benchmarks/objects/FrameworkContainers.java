@@ -89,7 +89,7 @@ final class FrameworkContainers {
                 .initialize()
                 .select(CdiService.class)
                 .get();
-        var unused = service.find(Shape.STRING.name(), 0); // forces the manager to be resolved now
+        var _ = service.find(Shape.STRING.name(), 0); // forces the manager to be resolved now
         return service;
     }
 

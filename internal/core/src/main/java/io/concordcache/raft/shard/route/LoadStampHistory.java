@@ -63,7 +63,7 @@ final class LoadStampHistory {
             older.put(sample.getKey(), sample.getValue());
         }
         if (older.size() > OLDER) {
-            var unused = older.pollFirstEntry();
+            var _ = older.pollFirstEntry();
         }
     }
 

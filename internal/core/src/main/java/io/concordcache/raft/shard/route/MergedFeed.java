@@ -86,7 +86,7 @@ final class MergedFeed implements CacheStore.Subscription {
     void open() {
         ShardDirectory directory = router.directory();
         subscribe(directory.home());
-        var unused = directory.refreshHome();
+        var _ = directory.refreshHome();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
         followShards();
         while (isIncomplete()

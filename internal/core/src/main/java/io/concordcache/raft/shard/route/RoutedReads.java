@@ -154,7 +154,7 @@ final class RoutedReads {
     /** Lists one shard at a time. Each slot is taken from one shard that owned it during the whole listing. */
     Iterator<Bytes> keys() {
         Iterator<Bytes> keys = new KeyIterator();
-        var unused = keys.hasNext(); // fails now if the cache is destroyed
+        var _ = keys.hasNext(); // fails now if the cache is destroyed
         return keys;
     }
 

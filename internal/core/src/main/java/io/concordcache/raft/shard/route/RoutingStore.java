@@ -87,7 +87,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         directory = new ShardDirectory(home, connector);
         stamps = new LoadStampHistory(directory);
         Collection<PartitionedCache> caches = partitioned.values();
-        var unused = directory.onRefresh(() -> {
+        var _ = directory.onRefresh(() -> {
             caches.forEach(PartitionedCache::update);
             caches.stream()
                     .filter(cache -> cache.router.isDestroyed())
@@ -145,7 +145,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         while (!closed) {
             LockSupport.parkNanos(REFRESH_INTERVAL.toNanos());
             if (!partitioned.isEmpty()) {
-                var unused = stamps.issue(); // a sample for backdated loads
+                var _ = stamps.issue(); // a sample for backdated loads
                 directory.refreshAll();
             }
         }
@@ -189,7 +189,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         CacheDefinition definition = create.definition();
         boolean isPartitioned = definition.isPartitioned() && Amendment.of(definition) == null;
         if (isPartitioned) {
-            var unused = awaitConfirmation(); // a cache of this name may be about to be restored
+            var _ = awaitConfirmation(); // a cache of this name may be about to be restored
         }
         Outcome outcome = home.execute(create);
         if (isPartitioned) {
@@ -388,7 +388,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
         if (routed.get().isEmpty()) {
             return List.of();
         }
-        var unused = directory.refreshHome();
+        var _ = directory.refreshHome();
         return routed.get();
     }
 

@@ -197,7 +197,7 @@ public final class ShardConnection implements AutoCloseable {
         running = null;
         queued = null;
         if (next != null) {
-            var unused = start(next);
+            var _ = start(next);
         }
     }
 

@@ -113,7 +113,7 @@ public final class ShardDirectory implements AutoCloseable {
                             && Collections.disjoint(
                                     shard.servers(), connection.shard().servers()))) {
                 connection = new ShardConnection(shard, identity, connector, executor, this::refreshed);
-                var unused = connection.refresh();
+                var _ = connection.refresh();
             }
             connection.update(shard, identity);
             gone.remove(connection);
@@ -161,7 +161,7 @@ public final class ShardDirectory implements AutoCloseable {
     /** Refreshes all known shards, and those that the home shard names next, without waiting. */
     void refreshAll() {
         for (ShardConnection connection : connections) {
-            var unused = connection.refresh();
+            var _ = connection.refresh();
         }
     }
 

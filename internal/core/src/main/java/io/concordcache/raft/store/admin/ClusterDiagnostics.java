@@ -168,7 +168,7 @@ public record ClusterDiagnostics(Map<String, MemberDiagnostics> members, List<St
             List<CertificateValidity> certificates, String node, Map<CertificateValidity, List<String>> expiring) {
         certificates.stream()
                 .filter(certificate -> certificate.isExpiring(nowMillis))
-                .forEach(certificate -> expiring.computeIfAbsent(certificate, unused -> new ArrayList<>())
+                .forEach(certificate -> expiring.computeIfAbsent(certificate, _ -> new ArrayList<>())
                         .add(node));
     }
 }

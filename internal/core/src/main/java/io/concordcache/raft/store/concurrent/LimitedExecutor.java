@@ -99,7 +99,7 @@ public final class LimitedExecutor implements Executor {
     private void watch() {
         do {
             LockSupport.parkNanos(CHECK_NANOS);
-            var unused = Thread.interrupted(); // a shutdown must not make this loop spin
+            var _ = Thread.interrupted(); // a shutdown must not make this loop spin
             Standstill standstill = takeReport();
             if (standstill != null) {
                 warn(standstill);
@@ -196,7 +196,7 @@ public final class LimitedExecutor implements Executor {
                 } catch (Throwable e) {
                     self.getUncaughtExceptionHandler().uncaughtException(self, e);
                 }
-                var unused = Thread.interrupted(); // must not fail the next task
+                var _ = Thread.interrupted(); // must not fail the next task
             }
         }
     }

@@ -177,7 +177,7 @@ public final class Definitions {
     private static void destroyAmendments(CacheStore store, List<Long> amendments) {
         for (long id : amendments) {
             try {
-                var unused = store.execute(new ControlCommand.DestroyCache(id));
+                var _ = store.execute(new ControlCommand.DestroyCache(id));
             } catch (StoreException e) {
                 return; // leftover amendments have no effect and take only a few bytes
             }

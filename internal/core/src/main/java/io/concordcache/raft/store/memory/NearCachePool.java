@@ -85,7 +85,7 @@ public final class NearCachePool {
     /** Empties all caches. The caller must hold no lock of a cache. */
     public void clear() {
         for (Participant cache : caches) {
-            var unused = cache.evict(Long.MAX_VALUE);
+            var _ = cache.evict(Long.MAX_VALUE);
         }
     }
 

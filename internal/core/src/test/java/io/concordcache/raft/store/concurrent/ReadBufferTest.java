@@ -25,7 +25,7 @@ class ReadBufferTest {
 
     private List<Bytes> drained(int room) {
         List<Bytes> taken = new ArrayList<>();
-        var unused = reads.drain(room, taken::add);
+        var _ = reads.drain(room, taken::add);
         return taken;
     }
 

@@ -24,7 +24,7 @@ public enum Compression {
     public void requireLibrary() {
         if (this != OFF) {
             byte[] one = {0};
-            byte[] unused = decompress(compress(one), 0, one.length);
+            byte[] _ = decompress(compress(one), 0, one.length);
         }
     }
 

@@ -251,7 +251,7 @@ public final class JdkContainers {
         probe.clear();
         probe.put(0, 0);
         probe.put(1, 1);
-        var unused = probe.get(0);
+        var _ = probe.get(0);
         boolean isByAccess = probe.keySet().iterator().next().equals(1);
         return new Content(
                 isByAccess ? Kind.CHANGED_BY_READS : Kind.MUTABLE,

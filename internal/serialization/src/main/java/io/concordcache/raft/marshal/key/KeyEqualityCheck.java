@@ -86,6 +86,7 @@ final class KeyEqualityCheck {
                         + " Leave that field out of the key class.";
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private static @Nullable String problem(Object key, Object copy) {
         if (!key.equals(copy)) {
             return "a key is not equal to its copy: equals compares identity, for the key or one of its fields. Implement equals and"

@@ -118,7 +118,7 @@ class CompressingMarshallerTest {
             byte[] bad = good.clone();
             bad[1 + random.nextInt(bad.length - 1)] ^= (byte) (1 << random.nextInt(8));
             try {
-                var unused = with(compression).unmarshal(bad);
+                var _ = with(compression).unmarshal(bad);
             } catch (MarshalException e) {
                 assertThat(e).hasMessageContaining("");
             }

@@ -373,6 +373,7 @@ class KeyVerifierTest {
         });
     }
 
+    @SuppressWarnings("EqualsHashCode") // only its memoized fields matter
     static final class Memoizing implements Serializable {
         final String name = "report";
         transient String text;
