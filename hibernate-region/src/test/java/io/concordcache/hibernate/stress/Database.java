@@ -165,7 +165,7 @@ public enum Database {
         String rest = "://" + address + "/" + database + "?user=" + user;
         return switch (this) {
             case POSTGRESQL, NEWEST_POSTGRESQL -> "jdbc:postgresql" + rest;
-            case MARIADB -> "jdbc:mariadb" + rest;
+            case MARIADB -> "jdbc:mariadb" + rest + "&sslMode=disable";
             case MYSQL -> "jdbc:mysql" + rest + "&sslMode=DISABLED";
         };
     }
