@@ -1,6 +1,7 @@
 package io.concordcache.raft.commit;
 
 import io.concordcache.raft.log.Log;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * heap.
  */
 public final class FatalErrors implements Thread.UncaughtExceptionHandler {
+    static {
+        // The JVM asks the class loader for each class at its first use here, and that call needs heap.
+        var _ = List.of(Error.class, OutOfMemoryError.class, Thread.class);
+    }
+
     private volatile @Nullable Error first;
 
     // Guarded by this.
