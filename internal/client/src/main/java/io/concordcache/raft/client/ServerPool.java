@@ -564,7 +564,9 @@ final class ServerPool {
                 refused = RefusedLinkException.isCauseOf(cause) ? refused + 1 : 0;
                 String noQuorum = refused == 0 ? missingQuorum() : null;
                 String why = noQuorum != null ? noQuorum : QuorumDiagnosis.noResponse(asked, cause);
-                last = new StoreUnavailableException("not done: " + why, cause);
+                if (last == null || left >= PAUSE_MILLIS) { // a shorter attempt says nothing about the member
+                    last = new StoreUnavailableException("not done: " + why, cause);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new StoreUnavailableException("not done: interrupted", e);
