@@ -21,7 +21,7 @@ set "_gc="
 if "%~1"=="server" set "_gc=-XX:MaxGCPauseMillis=50 -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=1 -XX:G1MixedGCCountTarget=32"
 
 rem The server's manifest names this release's jars, which so precede those of a release that it was copied over.
-"%_java%" %_jit% %_gc% %CONCORD_JAVA_OPTS% -cp "%_lib%\concord-server-0.8.0.jar;%_lib%\*" io.concordcache.server.Main %*
+"%_java%" --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED %_jit% %_gc% %CONCORD_JAVA_OPTS% -cp "%_lib%\concord-server-0.8.0.jar;%_lib%\*" io.concordcache.server.Main %*
 exit /b %ERRORLEVEL%
 
 :noJars

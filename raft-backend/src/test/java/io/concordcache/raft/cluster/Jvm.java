@@ -7,6 +7,10 @@ import java.util.List;
 
 /** Command lines for child JVMs, which inherit the JIT and GC options of the test JVM ({@code test.jvm.tuning} in the POM). */
 public final class Jvm {
+    /** What the manual recommends against the JVM's warnings about Ratis. */
+    private static final List<String> ACCESS =
+            List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED");
+
     private Jvm() {}
 
     /** The inherited options. */
@@ -18,11 +22,12 @@ public final class Jvm {
                 .toList();
     }
 
-    /** A mutable list of the launcher, the inherited options and these arguments. */
+    /** A mutable list of the launcher, the options above and these arguments. */
     public static List<String> command(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(tuning());
+        command.addAll(ACCESS);
         command.addAll(List.of(arguments));
         return command;
     }
