@@ -233,6 +233,17 @@ class StartScriptTest {
     }
 
     @Test
+    void anOlderJavaIsRefusedWithTheRemedy() throws Exception {
+        Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"21.0.7\"\n");
+        Process process = start("-Xshare:auto", List.of());
+        assertThat(process.inputReader().readLine()).contains("too old", "install JDK 25");
+        assertThat(process.waitFor()).isEqualTo(1);
+
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
+        assertThat(said(start("-Xshare:auto", List.of()))).contains("--enable-native-access=ALL-UNNAMED");
+    }
+
+    @Test
     void theSecondStartBuildsTheArchiveForLaterStarts() throws Exception {
         runFirst();
         assertThat(calls()).isEmpty();
