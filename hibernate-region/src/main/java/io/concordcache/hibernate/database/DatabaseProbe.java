@@ -273,7 +273,7 @@ public final class DatabaseProbe {
                 name = CacheMapping.hasTenants(factory) || sources.mayChoose() ? null : DatabaseName.of(connection);
                 isolation = connection.getTransactionIsolation();
                 snapshotIsolation.run(connection);
-                var unused = replicas.isReplica(connection);
+                var _ = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }

@@ -111,7 +111,8 @@ class MutinyTest {
 
         @Test
         void theMethodSeesTheContextOfItsSubscriber() {
-            Uni<String> user = methods.get(key, () -> Uni.createFrom().context(context -> item(context.get((Object) "user"))));
+            Uni<String> user =
+                    methods.get(key, () -> Uni.createFrom().context(context -> item(context.get((Object) "user"))));
             assertThat(user.awaitUsing(Context.of("user", "ann")).atMost(WAIT)).isEqualTo("ann");
         }
 
@@ -137,7 +138,7 @@ class MutinyTest {
         @Test
         void aMethodThatHasDoneItsWorkInvalidatesWithoutASubscriber() {
             read("old");
-            var unused = methods.remove(key, () -> item("done"));
+            var _ = methods.remove(key, () -> item("done"));
             assertThat(read("new")).isEqualTo("new");
         }
 
