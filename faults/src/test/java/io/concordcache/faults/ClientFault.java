@@ -83,7 +83,7 @@ final class ClientFault {
         var racing = nodes.begin(writer, write(2, WRITE_STEP));
         long hitsAfter = readAll();
         FaultInjector.await("the writes of " + writer, PATIENCE_SECONDS, () -> racing.getNow(null));
-        unused = readAll();
+        var _ = readAll();
         return new Injected(
                 client,
                 healed,

@@ -351,7 +351,7 @@ final class NodeMain {
             cache.remove(key);
             return "stale";
         });
-        unused = cache.get(untouched, key -> "current");
+        var _ = cache.get(untouched, key -> "current");
         if (!cache.containsKey(untouched)) {
             return "failed to store an undisturbed load";
         }

@@ -129,7 +129,7 @@ class NearCacheReaderIT {
         List<Change> keysOnly = new CopyOnWriteArrayList<>();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             var _ = client.subscribe(cache, withValues::add);
-            unused = client.subscribe(cache, new ChangeListener() {
+            var _ = client.subscribe(cache, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
                     keysOnly.add(change);

@@ -111,7 +111,7 @@ class BackupIT {
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             long cache = fill(cluster.follower());
             var _ = client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
-            unused = client.execute(put(cache, TextCache.bytes("gone"), TextCache.bytes("v"), Expiry.after(1)));
+            var _ = client.execute(put(cache, TextCache.bytes("gone"), TextCache.bytes("v"), Expiry.after(1)));
             AtomicBoolean end = new AtomicBoolean();
             Thread transfers = transfers(client, cache, end);
             try {
@@ -181,7 +181,7 @@ class BackupIT {
             long cache = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("hibernate:Order")))
                     .afterVersion();
             var _ = store.execute(put(cache, account(0), amount(7), Expiry.ETERNAL));
-            unused = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("d")));
+            var _ = store.execute(new ControlCommand.CreateCache(CacheDefinition.named("d")));
             var contents = Backup.take(store, file(), bytes -> {});
             assertThat(contents.entries()).containsOnlyKeys("d", "hibernate:Order");
             Backup.Restored restored = Backup.restore(other, file(), entries -> {});

@@ -84,7 +84,7 @@ class LinkCompressionIT {
                 var _ = System.in.read();
                 long cache = Objects.requireNonNull(store.cache("c")).id();
                 System.out.println(TextCache.get(store, cache, "k", ReadLevel.LINEARIZABLE));
-                unused = System.in.read();
+                var _ = System.in.read();
             }
         }
 

@@ -168,8 +168,8 @@ class GroupCommitTest {
         Succession succession = new Succession();
         var _ = commit.submit(put(1, Condition.ABSENT), 1, succession);
         for (int i = 2; i <= 3; i++) {
-            unused = commit.submit(put(i, Condition.ABSENT), 1, succession);
-            unused = commit.submit(TICK, 1);
+            var _ = commit.submit(put(i, Condition.ABSENT), 1, succession);
+            var _ = commit.submit(TICK, 1);
         }
         long version = 7L << 20;
         log.answers
@@ -189,7 +189,7 @@ class GroupCommitTest {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
         var _ = commit.submit(put(1, Condition.PRESENT), 1, succession);
-        unused = commit.submit(put(2, Condition.ANY), 1, succession);
+        var _ = commit.submit(put(2, Condition.ANY), 1, succession);
         log.apply(0);
         assertThat(succession.isBroken()).isTrue();
         assertThat(condition(log.entries.get(1).commands().get(0))).isEqualTo(new Condition.VersionIs(0));
@@ -216,7 +216,7 @@ class GroupCommitTest {
         Succession succession = new Succession();
         var _ = commit.submit(put(1, Condition.ABSENT), 1, succession);
         commit.submit(put(2, Condition.ANY), 1, succession).cancel(false);
-        unused = commit.submit(put(3, Condition.ANY), 1, succession);
+        var _ = commit.submit(put(3, Condition.ANY), 1, succession);
         store(0, 7);
         assertThat(conditions()).containsExactly(Condition.ABSENT, new Condition.VersionIs(0));
     }
@@ -228,8 +228,8 @@ class GroupCommitTest {
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
         var _ = writes.submit(put(1, Condition.ABSENT), succession);
-        unused = writes.submit(new Command.Write(CACHE, Bytes.EMPTY, Condition.ANY, large), succession);
-        unused = writes.submit(put(3, Condition.ANY), succession);
+        var _ = writes.submit(new Command.Write(CACHE, Bytes.EMPTY, Condition.ANY, large), succession);
+        var _ = writes.submit(put(3, Condition.ANY), succession);
         for (int entry = 0; entry < 3; entry++) { // the first write, and two chunks
             store(entry, 7 + entry);
         }
@@ -256,7 +256,7 @@ class GroupCommitTest {
                             return false;
                         });
         int sent = log.entries.size();
-        unused = commit.submit(TICK, 1);
+        var _ = commit.submit(TICK, 1);
         store(sent - 1, 1);
         Awaitility.await().until(() -> log.entries.size() == sent + 1);
     }

@@ -67,7 +67,7 @@ public final class StateExport {
             CompletableFuture<Void> written = replica.stateMachine().writeBackup(Channels.newOutputStream(file));
             long begun = System.nanoTime();
             do {
-                unused = writes.execute(new ControlCommand.Tick()); // the next entry triggers the copy
+                var _ = writes.execute(new ControlCommand.Tick()); // the next entry triggers the copy
             } while (!isDone(written, begun));
             return Channels.newInputStream(file.position(0));
         } catch (IOException | StoreException e) {

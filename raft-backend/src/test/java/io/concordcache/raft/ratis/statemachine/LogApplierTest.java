@@ -122,7 +122,7 @@ class LogApplierTest {
         var _ = log.updateCommitIndex(5, 1, false);
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 5));
-        unused = log.updateCommitIndex(9, 1, false);
+        var _ = log.updateCommitIndex(9, 1, false);
         for (long index = 0; index <= 9; index++) { // Ratis follows, and is ahead from 6 on
             applier.follow(entry(index));
         }
@@ -196,7 +196,7 @@ class LogApplierTest {
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 3));
         applier.exclusively(() -> applied.advanceTo(7)); // it is loaded
-        unused = log.updateCommitIndex(9, 1, false);
+        var _ = log.updateCommitIndex(9, 1, false);
         applier.advance();
         assertThat(done).containsExactly(0L, 1L, 2L, 3L, 8L, 9L);
     }

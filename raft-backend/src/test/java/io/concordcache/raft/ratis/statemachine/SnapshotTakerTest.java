@@ -146,7 +146,7 @@ class SnapshotTakerTest {
     void aSnapshotOmitsExpiredLeases() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
         long unused = apply(new ControlCommand.RenewLease("m1", 1, 15_000));
-        unused = apply(new ControlCommand.RenewLease("removed", 1, 15_000));
+        var _ = apply(new ControlCommand.RenewLease("removed", 1, 15_000));
         snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
