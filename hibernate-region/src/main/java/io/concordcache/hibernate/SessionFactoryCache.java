@@ -1,5 +1,7 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.region.WriterGate;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.access.CollectionAccess;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
@@ -112,6 +114,7 @@ final class SessionFactoryCache implements RegionContext {
     private volatile @Nullable ChangePoller changePoller;
     private volatile @Nullable LeaseService lease;
     private volatile @Nullable DatabaseCheck check;
+    private volatile @Nullable InstanceRegistry registry;
     private volatile Set<String> neverAskedRoles = Set.of();
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
@@ -248,6 +251,11 @@ final class SessionFactoryCache implements RegionContext {
                 createQuerySpaces();
             }
         }
+        if (registry == null && !store.isPrivate()) {
+            InstanceRegistry joining = new InstanceRegistry(this);
+            registry = joining;
+            joining.start();
+        }
         startOutbox(store);
         subscribe();
         if (settings.sqlChanges().isEnabled() && changePoller == null) {
@@ -369,6 +377,11 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public UncommittedChanges uncommitted() {
         return uncommitted;
+    }
+
+    @Override
+    public WriterGate writers() {
+        return Objects.requireNonNullElse(registry, WriterGate.OPEN);
     }
 
     /** Query regions that this node has not opened need no clear: their results are older than the new query spaces. */
@@ -519,6 +532,10 @@ final class SessionFactoryCache implements RegionContext {
         DatabaseCheck running = check;
         if (running != null) {
             running.close();
+        }
+        InstanceRegistry joined = registry;
+        if (joined != null) {
+            joined.close();
         }
         logTrial();
         LeaseService service = lease;

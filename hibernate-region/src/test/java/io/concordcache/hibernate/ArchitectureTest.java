@@ -102,6 +102,8 @@ class ArchitectureTest {
             .definedBy(ROOT + ".quarkus")
             .layer("write")
             .definedBy(ROOT + ".write")
+            .layer("registry")
+            .definedBy(ROOT + ".registry")
             .layer("jdbc")
             .definedBy(ROOT + ".jdbc")
             .layer("check")
@@ -119,7 +121,9 @@ class ArchitectureTest {
                     "store",
                     "transaction",
                     "region",
-                    "write")
+                    "write", "registry")
+            .whereLayer("registry")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "write")
             .whereLayer("quarkus")
             .mayOnlyAccessLayers("compat", "config", "jdbc")
             .whereLayer("write")

@@ -3,6 +3,7 @@ package io.concordcache.hibernate;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.raft.cluster.SourceCompiler;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.value.Bytes;
@@ -18,7 +19,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -313,7 +313,7 @@ class RollingUpgradeTest {
     /** The first step of enabling the cache for an entity, and the last of disabling it. */
     @Test
     void anInvalidateOnlyNodeSeesTheCommitsOfAVersionThatDoesNotCache() throws Exception {
-        assertBothReadTheDatabase(start(BEFORE, UNCACHED), start(BEFORE, INVALIDATE_ONLY));
+        assertEachReadsTheOthersWrites(start(BEFORE, UNCACHED), start(BEFORE, INVALIDATE_ONLY));
     }
 
     static Stream<Arguments> changedKeys() {
@@ -348,28 +348,39 @@ class RollingUpgradeTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changedKeys")
-    void versionsWithDifferentKeysRunInInvalidateOnlyMode(String change, String after, Map<String, String> settings)
+    void versionsWithDifferentKeysInvalidateEachOther(String change, String after, Map<String, String> settings)
             throws Exception {
-        Map<String, String> duringDeployment = new HashMap<>(settings);
-        duringDeployment.putAll(INVALIDATE_ONLY);
-        Application old = start(BEFORE, INVALIDATE_ONLY);
-        Application next = startFrom(after, duringDeployment);
-        assertBothReadTheDatabase(old, next);
+        Application old = start(BEFORE, Map.of());
+        Application next = startFrom(after, settings);
 
-        next.factory.getCache().evictAllRegions();
-        Application caching = startFrom(after, settings);
+        assertEachReadsTheOthersWrites(old, next);
 
-        assertThat(answers(caching)).as(change).containsExactly("third", "third", "[third]");
-        assertThat(selects(caching.factory, () -> caching.name(1))).isZero();
+        assertThat(next.name(1)).isEqualTo("third");
+        assertThat(selects(next.factory, () -> next.name(1))).as(change).isZero();
     }
 
-    private static void assertBothReadTheDatabase(Application one, Application other) {
+    private static void assertEachReadsTheOthersWrites(Application one, Application other) {
         one.persist(1, "first");
         assertThat(answers(other)).isEqualTo(answers(one));
         one.rename(1, "second");
         assertThat(answers(other)).containsExactly("second", "second", "[second]");
         other.rename(1, "third");
         assertThat(answers(one)).containsExactly("third", "third", "[third]");
+    }
+
+    /** The old version neither reads the new column, nor has the new collection. */
+    @Test
+    void aNewAttributeCostsTheOtherRowsNoHits() throws Exception {
+        Application old = start(BEFORE, Map.of());
+        Application next = start(AFTER, Map.of());
+        next.persist(1, "one");
+        next.persist(2, "two");
+        assertThat(next.name(2)).isEqualTo("two");
+
+        old.rename(1, "changed");
+
+        assertThat(selects(next.factory, () -> next.name(2))).isZero();
+        assertThat(next.name(1)).isEqualTo("changed");
     }
 
     /** Both versions share the cached state of an unchanged class. */
@@ -389,6 +400,9 @@ class RollingUpgradeTest {
         application.persist(1, "one");
         readsAndCaches(application, "one");
         for (CacheInfo cache : store.caches()) {
+            if (cache.definition().name().endsWith(InstanceRegistry.REGION)) {
+                continue;
+            }
             Iterator<Bytes> keys = store.keys(cache.id(), ReadLevel.LINEARIZABLE);
             while (keys.hasNext()) {
                 var key = keys.next();

@@ -138,6 +138,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (context().suspensions().covers(role)) {
             return MissReason.CLEARED_WRONG_HIT;
         }
+        if (!context().writers().allows(handle())) {
+            return MissReason.OTHER_MAPPING;
+        }
         if (isBypassedBy(session, entity)) {
             return transaction.isRootTenant() || readsOtherValues(session, entity)
                     ? MissReason.BYPASSED_SESSION
@@ -231,7 +234,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Returns whether a writer caches the state that it wrote. In a watched table, plain SQL may have changed the columns that it did not write. */
     final boolean cachesWrites() {
-        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE && !isWatched();
+        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE && !isWatched() && context().writers().allows(handle());
     }
 
     @Override
@@ -315,6 +318,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public final boolean contains(Object key) {
         return storesValues()
                 && region.isUsable()
+                && context().writers().allows(handle())
                 && context().freshness().allows(role, false)
                 && region.contains(bytes(key), tag.get());
     }
@@ -340,7 +344,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && LoadWriter.isUnchanged(session, handle(), bytes(key))
                 && !context().uncommitted().mayShowIn(session, handle(), bytes(key))
                 && invalidator().isReachable((RegionKey) key);
-        if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
+        if (!storesValues()
+                || !region.isUsable()
+                || !context().writers().allows(handle())
+                || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
         if (((RegionKey) key).losesData() || context().suspensions().covers(role)) {

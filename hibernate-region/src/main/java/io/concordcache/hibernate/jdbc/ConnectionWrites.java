@@ -60,7 +60,7 @@ final class ConnectionWrites implements ConnectionAdvice {
                     ? startup.of(database())
                     : subscribers.get(i);
             WritePlan plan = plans.apply(subscriber);
-            if (!plan.isEmpty() && subscriber.mayCache(database())) {
+            if (WriteSet.needs(subscriber, plan) && subscriber.mayCache(database())) {
                 writes = with(writes, subscriber, plan, parameters);
             }
         }

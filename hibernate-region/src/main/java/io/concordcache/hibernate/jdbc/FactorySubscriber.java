@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
 import io.concordcache.hibernate.check.DatabaseCheck;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -63,6 +64,11 @@ public final class FactorySubscriber implements Subscriber {
     @Override
     public WritePlan anything() {
         return translator.anything();
+    }
+
+    @Override
+    public @Nullable InstanceRegistry registry() {
+        return context.writers() instanceof InstanceRegistry registry ? registry : null;
     }
 
     @Override

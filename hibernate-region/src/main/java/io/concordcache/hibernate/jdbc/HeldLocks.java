@@ -1,5 +1,9 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.store.StoreConnection;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.transaction.ConnectionChanges;
 import io.concordcache.hibernate.transaction.ConnectionLock;
@@ -17,7 +21,11 @@ final class HeldLocks {
 
     private record Held(Subscriber subscriber, ConnectionLock lock) {}
 
+    /** Keeps other instances from caching anything that these locks ignore. */
+    private record OpenCommit(StoreConnection store, Runnable end) {}
+
     private final List<Held> locks = new ArrayList<>(1);
+    private final Queue<OpenCommit> commits = new ConcurrentLinkedQueue<>();
     private final List<Subscriber> withNewSchema;
 
     private HeldLocks(WriteSet writes) {
@@ -38,9 +46,12 @@ final class HeldLocks {
             for (Map.Entry<Subscriber, ConnectionChanges> each :
                     writes.changes().entrySet()) {
                 Subscriber subscriber = each.getKey();
-                if (each.getValue().needsLock() && subscriber.isActive()) {
-                    held.locks.add(new Held(
-                            subscriber, ConnectionLock.acquire(subscriber.store(), each.getValue(), canUseOutbox)));
+                if (subscriber.isActive()) {
+                    ConnectionChanges changes = held.withOtherVersions(subscriber, each.getValue(), writes);
+                    if (changes.needsLock()) {
+                        held.locks.add(new Held(
+                                subscriber, ConnectionLock.acquire(subscriber.store(), changes, canUseOutbox)));
+                    }
                 }
             }
             return held;
@@ -51,6 +62,19 @@ final class HeldLocks {
             held.unlock(false);
             throw e;
         }
+    }
+
+    private ConnectionChanges withOtherVersions(Subscriber subscriber, ConnectionChanges own, WriteSet writes) {
+        ConnectionChanges all = new ConnectionChanges();
+        Runnable end = writes.beginCommit(subscriber, all);
+        if (end != null) {
+            commits.add(new OpenCommit(subscriber.store(), end));
+        }
+        if (!all.needsLock()) {
+            return own;
+        }
+        all.addAll(own);
+        return all;
     }
 
     private static SQLTransientException refusal(CacheException cause) {
@@ -94,6 +118,13 @@ final class HeldLocks {
     }
 
     private void unlock(boolean isOutcomeUnknown) {
+        for (OpenCommit commit = commits.poll(); commit != null; commit = commits.poll()) {
+            if (isOutcomeUnknown) {
+                var unused = commit.store.runLater(commit.end, Duration.ofMillis(commit.store.locks().timeoutMillis()));
+            } else {
+                commit.end.run();
+            }
+        }
         locks.forEach(each -> each.lock.release(isOutcomeUnknown));
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -52,6 +53,7 @@ final class StartupRegions implements AutoCloseable {
             try {
                 listed = store.store().caches().stream()
                         .filter(cache -> cache.definition().name().startsWith(prefix))
+                        .filter(cache -> !cache.definition().name().endsWith(InstanceRegistry.REGION))
                         .map(cache -> RoleHandle.ofRegion(UnmappedRegion.of(cache)))
                         .toList();
             } catch (StoreException e) {

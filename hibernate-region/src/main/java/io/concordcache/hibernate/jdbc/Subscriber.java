@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
 import io.concordcache.hibernate.check.DatabaseCheck;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.UncommittedChanges;
@@ -34,6 +35,11 @@ public interface Subscriber {
     WritePlan planOfRowChange(String query);
 
     WritePlan anything();
+
+    /** Returns null unless other application versions may use its regions. */
+    default @Nullable InstanceRegistry registry() {
+        return null;
+    }
 
     /** Returns false once the cache has stopped. */
     boolean isActive();

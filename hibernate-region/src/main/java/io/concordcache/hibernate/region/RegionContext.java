@@ -44,6 +44,8 @@ public interface RegionContext {
 
     UncommittedChanges uncommitted();
 
+    WriterGate writers();
+
     /** Returns null unless hits are verified. */
     @Nullable
     HitSampler sampler();

@@ -66,6 +66,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (context().suspensions().covers(key)) {
             return unknown(transaction, MissReason.CLEARED_WRONG_HIT);
         }
+        if (!context().writers().allowsSpace(this, space)) {
+            return unknown(transaction, MissReason.OTHER_MAPPING);
+        }
         if (transaction.pending().coverSpace(this, space) || isUncommitted(space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }

@@ -40,7 +40,7 @@ public final class StoreFailures {
                 && e.reason() == RequestRejectedException.Reason.STORE_FULL;
     }
 
-    static boolean isTooLarge(RequestRejectedException e) {
+    public static boolean isTooLarge(RequestRejectedException e) {
         return switch (e.reason()) {
             case KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE -> true;
             case NO_SUCH_CACHE,

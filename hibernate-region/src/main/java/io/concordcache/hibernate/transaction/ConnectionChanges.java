@@ -46,6 +46,10 @@ public final class ConnectionChanges implements ChangeSink {
         inserted.addAll(more.inserted);
     }
 
+    public boolean isEmpty() {
+        return !needsLock() && inserted.isEmpty();
+    }
+
     /** Returns whether there is anything to lock. */
     public boolean needsLock() {
         return !keys.isEmpty() || !roles.isEmpty();

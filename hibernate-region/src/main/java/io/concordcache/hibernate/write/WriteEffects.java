@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.write;
 
+import java.util.stream.Collectors;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.WriteCatalog;
 import io.concordcache.hibernate.mapping.Cascade;
@@ -82,6 +83,14 @@ final class WriteEffects {
     /** Omits the tables in foreign schemas. */
     Set<SqlWrite> writes() {
         return writes;
+    }
+
+    Set<TableChange> tables() {
+        return isOpaque
+                ? Set.of(WritePlan.ANY_TABLE)
+                : writes.stream()
+                        .map(write -> new TableChange(write.table(), typeOf(write), write.columns()))
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     Set<SqlTrait> traits() {

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.write;
 
+import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.transaction.ChangeSink;
@@ -12,9 +14,22 @@ import java.util.function.Consumer;
  *
  * @param fixed the changes that do not depend on the parameters
  * @param isOpaque whether it changes everything, because the statement is not understood
+ * @param tables all that it may write, for the application versions that cache other data. No other method regards them
  */
-public record WritePlan(List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits, boolean isOpaque) {
+public record WritePlan(
+        List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits, boolean isOpaque, Set<TableChange> tables) {
+    /** Stands for any change of any table. */
+    public static final TableChange ANY_TABLE = new TableChange("", MutationType.UPDATE, null);
+
     public static final WritePlan NOTHING = new WritePlan(List.of(), List.of(), Set.of(), false);
+
+    public WritePlan(List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits, boolean isOpaque) {
+        this(fixed, keyed, traits, isOpaque, Set.of());
+    }
+
+    WritePlan withTables(Set<TableChange> written) {
+        return written.isEmpty() ? this : new WritePlan(fixed, keyed, traits, isOpaque, written);
+    }
 
     /** Adds the changes that depend on the parameters of one execution. */
     public interface KeyStep {

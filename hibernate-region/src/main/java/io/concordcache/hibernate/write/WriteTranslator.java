@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.write;
 
+import io.concordcache.hibernate.sql.SqlTrait;
+import java.util.HashSet;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.WriteCatalog;
@@ -67,7 +69,7 @@ public final class WriteTranslator {
                     isReported && current.schema == null ? onlyCalls(statement) : statement,
                     isReported,
                     current.database);
-            plan = planOf(effects, current);
+            plan = planOf(effects, isReported ? new WriteEffects(statement, false, current.database) : effects, current);
             cache.put(sql, plan);
         }
         return plan;
@@ -103,19 +105,20 @@ public final class WriteTranslator {
                 .flatMap(table -> SqlWrite.ofAnyChange("", table).stream())
                 .toList();
         Plans current = plans();
-        return planOf(
-                new WriteEffects(writes.isEmpty() ? SqlSummary.OPAQUE : SqlSummary.of(writes), false, current.database),
-                current);
+        WriteEffects effects =
+                new WriteEffects(writes.isEmpty() ? SqlSummary.OPAQUE : SqlSummary.of(writes), false, current.database);
+        return planOf(effects, effects, current);
     }
 
     /** Returns the plan that changes all roles and query spaces. */
     public WritePlan anything() {
         PlanBuilder plan = new PlanBuilder(context, tables);
         plan.addAnything();
-        return plan.build(Set.of());
+        return plan.build(Set.of()).withTables(Set.of(WritePlan.ANY_TABLE));
     }
 
-    private WritePlan planOf(WriteEffects effects, Plans current) {
+    /** @param all also has the effects that Hibernate reports */
+    private WritePlan planOf(WriteEffects effects, WriteEffects all, Plans current) {
         PlanBuilder plan = new PlanBuilder(context, tables);
         if (effects.hasUnknownNames() && !current.isOutdated) {
             plan.lookForNewObjects();
@@ -125,7 +128,11 @@ public final class WriteTranslator {
         } else {
             effects.writes().forEach(write -> plan.add(write, Objects.requireNonNull(current.schema)));
         }
-        return plan.build(effects.traits());
+        Set<SqlTrait> traits = new HashSet<>(effects.traits());
+        if (all.traits().contains(SqlTrait.MAY_COMMIT)) {
+            traits.add(SqlTrait.MAY_COMMIT);
+        }
+        return plan.build(traits).withTables(all.tables());
     }
 
     @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
