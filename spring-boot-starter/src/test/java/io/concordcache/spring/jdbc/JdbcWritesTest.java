@@ -102,6 +102,23 @@ class JdbcWritesTest {
         });
     }
 
+    /** As in a test run, which keeps the first context while it uses the second. */
+    @Test
+    void aContextWithAnotherPrivateStoreSeesEachWrite() {
+        Shop.application(url).run(first -> {
+            Shop reader = new Shop(first);
+            Shop.application(url).run(second -> {
+                Shop writer = new Shop(second);
+                reader.awaitHit(price(1), 10);
+                writer.read(entities -> entities.find(Product.class, 1L).price = 11);
+                reader.awaitHit(price(1), 11);
+                Shop.reset(writer.jdbc);
+                checkWrites(writer, reader);
+            });
+            reader.assertSeesJdbcWrites();
+        });
+    }
+
     @Test
     void anotherClientSeesEachWrite(@TempDir Path directory) throws IOException {
         Path migration = Files.writeString(directory.resolve("migration.sql"), "update product set price = 1000");
