@@ -1,7 +1,5 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.region.WriterGate;
-import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.access.CollectionAccess;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
@@ -44,6 +42,8 @@ import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.Suspensions;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.region.WriterGate;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.store.ClearCause;

@@ -121,9 +121,11 @@ class ArchitectureTest {
                     "store",
                     "transaction",
                     "region",
-                    "write", "registry")
+                    "write",
+                    "registry")
             .whereLayer("registry")
-            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "write")
+            .mayOnlyAccessLayers(
+                    "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "write")
             .whereLayer("quarkus")
             .mayOnlyAccessLayers("compat", "config", "jdbc")
             .whereLayer("write")

@@ -234,7 +234,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Returns whether a writer caches the state that it wrote. In a watched table, plain SQL may have changed the columns that it did not write. */
     final boolean cachesWrites() {
-        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE && !isWatched() && context().writers().allows(handle());
+        return storesValues()
+                && type != AccessType.NONSTRICT_READ_WRITE
+                && !isWatched()
+                && context().writers().allows(handle());
     }
 
     @Override

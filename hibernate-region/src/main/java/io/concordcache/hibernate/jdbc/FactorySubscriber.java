@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.jdbc;
 
 import io.concordcache.hibernate.check.DatabaseCheck;
-import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.UncommittedChanges;
 import io.concordcache.hibernate.write.WritePlan;

@@ -1,18 +1,18 @@
 package io.concordcache.hibernate.jdbc;
 
-import io.concordcache.hibernate.store.StoreConnection;
-import java.time.Duration;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import io.concordcache.hibernate.sql.SqlTrait;
+import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.ConnectionChanges;
 import io.concordcache.hibernate.transaction.ConnectionLock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.hibernate.cache.CacheException;
 
 /** The soft locks on a write set, one in each cache. Thread-safe. */
@@ -120,7 +120,8 @@ final class HeldLocks {
     private void unlock(boolean isOutcomeUnknown) {
         for (OpenCommit commit = commits.poll(); commit != null; commit = commits.poll()) {
             if (isOutcomeUnknown) {
-                var unused = commit.store.runLater(commit.end, Duration.ofMillis(commit.store.locks().timeoutMillis()));
+                var _ = commit.store.runLater(
+                        commit.end, Duration.ofMillis(commit.store.locks().timeoutMillis()));
             } else {
                 commit.end.run();
             }

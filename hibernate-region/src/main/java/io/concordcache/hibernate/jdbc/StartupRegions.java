@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
-import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.UnmappedRegion;

@@ -1,16 +1,16 @@
 package io.concordcache.hibernate.jdbc;
 
-import io.concordcache.hibernate.transaction.ChangeSink;
-import io.concordcache.hibernate.registry.InstanceRegistry;
-import io.concordcache.hibernate.mapping.TableChange;
-import java.util.ArrayList;
-import java.util.List;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.sql.SqlTrait;
+import io.concordcache.hibernate.transaction.ChangeSink;
 import io.concordcache.hibernate.transaction.ConnectionChanges;
 import io.concordcache.hibernate.write.WritePlan;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,7 +115,10 @@ final class WriteSet {
         List<InstanceRegistry> peers = new ArrayList<>(0);
         for (Subscriber other : tables.keySet()) {
             InstanceRegistry peer = other.registry();
-            if (peer != null && !other.equals(subscriber) && other.scope().equals(subscriber.scope()) && other.isActive()) {
+            if (peer != null
+                    && !other.equals(subscriber)
+                    && other.scope().equals(subscriber.scope())
+                    && other.isActive()) {
                 peers.add(peer);
             }
         }

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.registry;
 
-import io.concordcache.hibernate.write.WritePlan;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.WriterGate;
@@ -13,15 +12,15 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.hibernate.transaction.ChangeSink;
+import io.concordcache.hibernate.write.WritePlan;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,8 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.hibernate.cache.CacheException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +74,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
 
     /** Registers this instance, and waits a limited time until it may cache. */
     public void start() {
-        var unused = admission.refresh();
+        var _ = admission.refresh();
         DaemonThreads.newThread("concord-hibernate-registry", this::run).start();
         awaitReading();
         await(admission::isComplete, ACKNOWLEDGEMENT_WAIT);
@@ -96,7 +93,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
                     triedNanos = LeaseClock.nanos();
                     nextRound = new CompletableFuture<>();
                     round.complete(true);
-                    var unused = isClosed || wakeups.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                    var _ = isClosed || wakeups.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 }
                 if (store.store().outage() == null) {
                     membership.leave();
@@ -114,7 +111,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
         if (store.store().outage() != null) {
             return Membership.RENEWAL;
         }
-        var unused = admission.refresh();
+        var _ = admission.refresh();
         Profile profile = admission.profile();
         Declaration own = new Declaration(
                 context.database().name(), context.settings().invalidateOnly() ? Profile.EMPTY : profile);
@@ -220,7 +217,8 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
         if (changes.contains(WritePlan.ANY_TABLE)) {
             add(without(peers, known.all()).targets(), locks);
         } else if (!known.all().isEmpty()) {
-            changes.forEach(change -> add(without(peers, known.on(change.table())).targetsOf(change), locks));
+            changes.forEach(change ->
+                    add(without(peers, known.on(change.table())).targetsOf(change), locks));
         }
         return known::endCommit;
     }
@@ -248,6 +246,6 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
     public void close() {
         isClosed = true;
         wakeups.release();
-        var unused = BestEffort.await(ended);
+        var _ = BestEffort.await(ended);
     }
 }

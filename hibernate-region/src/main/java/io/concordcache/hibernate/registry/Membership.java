@@ -87,19 +87,19 @@ final class Membership {
         }
         Roster next = pending.isEmpty() ? roster.establish(declaration) : roster.declare(declaration);
         long earlier = listed != null && isIntact ? listed.acknowledged() : 0;
-        Roster.Member record = new Roster.Member(declaration, isDrained ? next.epoch() : earlier);
-        next = next.withMember(member, record);
+        Roster.Member state = new Roster.Member(declaration, isDrained ? next.epoch() : earlier);
+        next = next.withMember(member, state);
         if (pending.isEmpty()) { // until then, the declarations of former members tell what needs no clear
             Set<UUID> live = new HashSet<>(reading.live());
             live.add(member);
             next = next.retain(live);
         }
         if (next.equals(roster)) {
-            written = record;
+            written = state;
             return new Grant(pending, renewedNanos + LEASE.toNanos());
         }
         if (cache.replace(reading, next, encoded)) {
-            written = record;
+            written = state;
         }
         return null;
     }

@@ -1,8 +1,5 @@
 package io.concordcache.hibernate.registry;
 
-import io.concordcache.hibernate.write.RowReaders;
-import io.concordcache.hibernate.mapping.MappedTable;
-import java.util.Collections;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
@@ -11,13 +8,16 @@ import io.concordcache.hibernate.mapping.CascadeGraph;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.KeySource;
+import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.write.RowReaders;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +65,10 @@ final class ProfileAnalyzer {
             for (MutationType type : MutationType.values()) {
                 TableChange any = new TableChange(table, type, null);
                 if (each.isAffectedBy(any) || RowReaders.affects(context, any, null, each)) {
-                    add(type == MutationType.UPDATE ? new TableChange(table, type, columnsOf(each)) : any, targetOf(each), rule);
+                    add(
+                            type == MutationType.UPDATE ? new TableChange(table, type, columnsOf(each)) : any,
+                            targetOf(each),
+                            rule);
                 }
             }
         }
@@ -128,7 +131,8 @@ final class ProfileAnalyzer {
         return timestamps == null
                 ? List.of()
                 : graph.querySpacesOf(table).stream()
-                        .filter(space -> !context.settings().queryExcludedTables().contains(SqlNames.normalize(space)))
+                        .filter(space ->
+                                !context.settings().queryExcludedTables().contains(SqlNames.normalize(space)))
                         .map(space -> Target.ofSpace(timestamps, KeyCodec.ofQuerySpace(space)))
                         .toList();
     }

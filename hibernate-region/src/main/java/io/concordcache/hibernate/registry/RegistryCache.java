@@ -1,7 +1,5 @@
 package io.concordcache.hibernate.registry;
 
-import java.util.Objects;
-import java.util.function.Supplier;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.Bytes;
@@ -22,8 +20,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +60,8 @@ final class RegistryCache implements AutoCloseable {
         CacheInfo existing = store.cache(name);
         return existing != null
                 ? existing.id()
-                : store.execute(new ControlCommand.CreateCache(definition.get())).afterVersion();
+                : store.execute(new ControlCommand.CreateCache(definition.get()))
+                        .afterVersion();
     }
 
     private void open() {
@@ -113,7 +114,7 @@ final class RegistryCache implements AutoCloseable {
     boolean replace(Reading before, Roster after, Bytes own) {
         Set<UUID> listed = before.roster.declarations().keySet();
         if (!listed.containsAll(after.declarations().keySet())) {
-            var unused = write(declarationKey(idOf(own)), Condition.ANY, new Mutation.Put(own, Expiry.ETERNAL));
+            var _ = write(declarationKey(idOf(own)), Condition.ANY, new Mutation.Put(own, Expiry.ETERNAL));
         }
         Map<Bytes, Long> dropped = new HashMap<>();
         for (UUID id : listed) {
@@ -128,7 +129,7 @@ final class RegistryCache implements AutoCloseable {
                 new Mutation.Put(RegistryCodec.encode(after), Expiry.ETERNAL));
         if (isReplaced) {
             dropped.forEach((key, version) -> {
-                var unused = write(key, new Condition.VersionIs(version), Mutation.REMOVE);
+                var _ = write(key, new Condition.VersionIs(version), Mutation.REMOVE);
             });
         }
         return isReplaced;
@@ -141,8 +142,7 @@ final class RegistryCache implements AutoCloseable {
     /** Creates a heartbeat, and returns the new member's id. */
     UUID enter(Duration ttl) {
         UUID member = UUID.randomUUID();
-        var unused =
-                write(memberKey(member), Condition.ANY, new Mutation.Put(Bytes.EMPTY, Expiry.after(ttl.toMillis())));
+        var _ = write(memberKey(member), Condition.ANY, new Mutation.Put(Bytes.EMPTY, Expiry.after(ttl.toMillis())));
         return member;
     }
 
@@ -152,7 +152,7 @@ final class RegistryCache implements AutoCloseable {
     }
 
     void leave(UUID member) {
-        var unused = write(memberKey(member), Condition.PRESENT, Mutation.REMOVE);
+        var _ = write(memberKey(member), Condition.PRESENT, Mutation.REMOVE);
     }
 
     private @Nullable Entry get(Bytes key) {

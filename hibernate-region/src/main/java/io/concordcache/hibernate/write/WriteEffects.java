@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.write;
 
-import java.util.stream.Collectors;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.WriteCatalog;
 import io.concordcache.hibernate.mapping.Cascade;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** All that one statement may write, through routines, triggers, views, partitions and cascades. Does no I/O. */

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.write;
 
+import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.TableChange;
-import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.transaction.ChangeSink;
 import java.util.List;
@@ -17,7 +17,11 @@ import java.util.function.Consumer;
  * @param tables all that it may write, for the application versions that cache other data. No other method regards them
  */
 public record WritePlan(
-        List<Consumer<ChangeSink>> fixed, List<KeyStep> keyed, Set<SqlTrait> traits, boolean isOpaque, Set<TableChange> tables) {
+        List<Consumer<ChangeSink>> fixed,
+        List<KeyStep> keyed,
+        Set<SqlTrait> traits,
+        boolean isOpaque,
+        Set<TableChange> tables) {
     /** Stands for any change of any table. */
     public static final TableChange ANY_TABLE = new TableChange("", MutationType.UPDATE, null);
 

@@ -1,7 +1,5 @@
 package io.concordcache.hibernate.write;
 
-import io.concordcache.hibernate.sql.SqlTrait;
-import java.util.HashSet;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.WriteCatalog;
@@ -14,7 +12,9 @@ import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.sql.SqlWrite;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +69,8 @@ public final class WriteTranslator {
                     isReported && current.schema == null ? onlyCalls(statement) : statement,
                     isReported,
                     current.database);
-            plan = planOf(effects, isReported ? new WriteEffects(statement, false, current.database) : effects, current);
+            plan = planOf(
+                    effects, isReported ? new WriteEffects(statement, false, current.database) : effects, current);
             cache.put(sql, plan);
         }
         return plan;

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
-import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheDefinition;
-import io.concordcache.raft.core.value.Entry;
-import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import jakarta.persistence.Entity;
@@ -23,7 +21,6 @@ import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,8 +156,8 @@ abstract class RollingDeploymentContract extends ShopFixture {
 
         raise(old);
         assertNoNodeIsStale();
-        old.inTransaction(session -> session.createMutationQuery("update PlainProduct set price = 5")
-                .executeUpdate());
+        old.inTransaction(session ->
+                session.createMutationQuery("update PlainProduct set price = 5").executeUpdate());
         assertNoNodeIsStale();
         old.inStatelessTransaction(session -> session.delete(session.get(PlainProduct.class, 2L)));
         assertNoNodeIsStale();

@@ -36,8 +36,13 @@ class RegistryCodecTest {
 
     @Test
     void readsVersion1() {
-        assertThat(RegistryCodec.decodeRoster(hex("01789c6360000346286640a299a03433946661c0548b210700032e0017"))).isEqualTo(ROSTER);
-        assertThat(RegistryCodec.decodeDeclaration(hex("01789c636460f230626029cec82f6000024606c61206b6d00017c7105706c66406c622902090990da49918181319189300bdae06cb"))).isEqualTo(DECLARATION);
+        assertThat(RegistryCodec.decodeRoster(hex("01789c6360000346286640a299a03433946661c0548b210700032e0017")))
+                .isEqualTo(ROSTER);
+        assertThat(
+                        RegistryCodec.decodeDeclaration(
+                                hex(
+                                        "01789c636460f230626029cec82f6000024606c61206b6d00017c7105706c66406c622902090990da49918181319189300bdae06cb")))
+                .isEqualTo(DECLARATION);
     }
 
     @Test
