@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class KnownSchema {
     private final RowVisibility visibility;
     private final UnseenWriteReport unseenWrites;
     private final PossibleViews possibleViews;
+    private final Set<String> withUnreadableTriggers = new TreeSet<>();
 
     /** The schema in which every table is unknown. */
     private final DatabaseSchema empty;
@@ -127,11 +129,22 @@ final class KnownSchema {
                     traits.tablesWithHiddenTriggers(),
                     RegionSettings.PREFIX);
         }
+        warnOfUnreadableTriggers(found.writes());
         roles = traits;
         views = graph;
         possibleViews.update(found);
         schema = found;
         visibility.update(found);
         unseenWrites.update(graph);
+    }
+
+    private void warnOfUnreadableTriggers(@Nullable WriteCatalog writes) {
+        if (writes != null && withUnreadableTriggers.addAll(writes.tablesWithUnreadableTriggers())) {
+            LOG.warn(
+                    "A write that fires a trigger of the tables {} clears the second-level cache, because the trigger's source is hidden, is not SQL, or runs dynamic SQL."
+                            + " On MariaDB, grant the TRIGGER privilege. If the source is hidden and writes no cached table, you can set {}hidden-triggers=ignore",
+                    withUnreadableTriggers,
+                    RegionSettings.PREFIX);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlWrite;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,17 @@ public record WriteCatalog(
     /** Returns whether a qualifier certainly names other tables than the cached ones. */
     public boolean isForeign(String schema) {
         return schemas.contains(schema) && !ownSchemas.contains(schema);
+    }
+
+    /** Returns the tables with a trigger that may write anything, in order. */
+    List<String> tablesWithUnreadableTriggers() {
+        return relations.entrySet().stream()
+                .filter(table -> table.getValue().triggers().values().stream()
+                        .flatMap(Set::stream)
+                        .anyMatch(SqlSummary::isOpaque))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     WriteCatalog withCascades(Set<Cascade> rules) {

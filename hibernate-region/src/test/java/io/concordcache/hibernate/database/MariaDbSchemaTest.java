@@ -6,6 +6,7 @@ import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
 import io.concordcache.hibernate.stress.Database;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,12 +85,25 @@ class MariaDbSchemaTest extends SchemaContract {
     }
 
     @Test
-    void aTriggerAfterTheWriteCostsNothing() {
+    void aTriggerAfterTheWriteCostsNothingIfItsSourceIsShown() {
         admin(
                 NOTE,
                 FOLDER,
-                "create trigger audit after insert on note for each row insert into folder values (new.id)");
+                "create trigger audit after insert on note for each row insert into folder values (new.id)",
+                "grant trigger on * to clerk");
         open(Note.class);
+
+        assertThat(insert()).isTrue();
+    }
+
+    @Test
+    void aTriggerWhoseSourceIsHiddenMayWriteAnythingUnlessItIsIgnored() {
+        admin(NOTE, FOLDER, "create trigger audit after insert on note for each row delete from folder");
+        open(Note.class);
+        assertThat(insert()).isFalse();
+
+        admin("delete from note");
+        open(Map.of("hibernate.cache.concord.hidden-triggers", "ignore"), Note.class);
 
         assertThat(insert()).isTrue();
     }
