@@ -17,6 +17,7 @@ import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.region.ValueTag;
+import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
@@ -55,6 +56,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     private final RoleCounters counters;
     private final @Nullable HitSampler sampler;
 
+    /** Null if no hit can be written back wrongly. */
+    private final @Nullable WriteBackGuard guard;
+
     /** Null until the mapping is known. */
     private volatile @Nullable ReferenceLayout references;
 
@@ -71,6 +75,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         this.type = type;
         this.counters = region.counters().of(role.label());
         this.sampler = region.context().sampler();
+        this.guard = type == AccessType.READ_ONLY || role.kind() == Role.Kind.NATURAL_ID
+                ? null
+                : region.context().writeBackGuard();
         this.tag = new ValueTag(region.context(), mapping -> mapping.signature(role));
     }
 
@@ -253,6 +260,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         Object value = DomainReader.read(this, session, (RegionKey) key);
         if (value != null) {
             onRead(session, (RegionKey) key, value);
+            if (guard != null) {
+                guard.onHit(session, (RegionKey) key, value);
+            }
             if (!TransactionSync.of(session).view().hasReadPlainly() && replacesSelect(session, (RegionKey) key)) {
                 TransactionSync.of(session).view().onPlainRead();
             }
@@ -342,6 +352,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             Object value,
             @Nullable Object version,
             boolean minimalPutOverride) {
+        if (guard != null) {
+            guard.onLoad(session, (RegionKey) key);
+        }
         // Comes first, because the session must remember untrusted state in an outage too.
         boolean mayCache = equalsLoadById(session, (RegionKey) key, value)
                 && LoadWriter.isUnchanged(session, handle(), bytes(key))
@@ -403,7 +416,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     @Override
-    public SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
+    public final SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
+        if (guard != null) {
+            guard.beforeLock(session, (RegionKey) key);
+        }
         lock(session, key);
         return SoftLockPlaceholder.OF_TRANSACTION;
     }

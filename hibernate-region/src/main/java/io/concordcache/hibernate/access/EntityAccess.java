@@ -11,7 +11,6 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
-import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -43,13 +42,9 @@ import org.jspecify.annotations.Nullable;
 public final class EntityAccess extends DomainAccess implements EntityDataAccess {
     private final LostCommitEvictor lostCommits;
 
-    /** Null if no hit can be written back wrongly. */
-    private final @Nullable WriteBackGuard guard;
-
     <R extends BaseRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.ENTITY, role.getFullPath()), type);
         lostCommits = new LostCommitEvictor(region);
-        guard = type == AccessType.READ_ONLY ? null : region.context().writeBackGuard();
     }
 
     @Override
@@ -84,9 +79,6 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
 
     @Override
     boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object value) {
-        if (guard != null) {
-            guard.onLoad(session, key);
-        }
         LoadOrigin origin = TransactionSync.of(session).origin();
         if (!origin.trustsEntity(role().name(), loaderSql())) {
             origin.distrustInstances(role().name());
@@ -325,23 +317,11 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             return null;
         }
         Object value = super.get(session, key);
-        if (value == null
-                || (wanted.isInherited()
-                        && !wanted.isSubclassEntityName(entry(key, value).getSubclass()))) {
-            return null;
-        }
-        if (guard != null) {
-            guard.onHit(session, (RegionKey) key, value);
-        }
-        return value;
-    }
-
-    @Override
-    public SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
-        if (guard != null) {
-            guard.beforeLock(session, (RegionKey) key);
-        }
-        return super.lockItem(session, key, version);
+        return value == null
+                        || !wanted.isInherited()
+                        || wanted.isSubclassEntityName(entry(key, value).getSubclass())
+                ? value
+                : null;
     }
 
     @Override

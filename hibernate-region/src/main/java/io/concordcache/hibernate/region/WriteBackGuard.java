@@ -3,7 +3,7 @@ package io.concordcache.hibernate.region;
 import io.concordcache.hibernate.codec.RegionKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
-/** Follows the hits of entities, so that no session writes a stale one back. Is called on the session's thread. */
+/** Follows the hits of entities and collections, so that no session writes a stale one back. Is called on the session's thread. */
 public interface WriteBackGuard {
     /** Receives a hit. */
     void onHit(SharedSessionContractImplementor session, RegionKey key, Object value);
@@ -14,7 +14,7 @@ public interface WriteBackGuard {
     /**
      * Precedes the lock that Hibernate takes for a write, a refresh or a pessimistic lock. May run a select.
      *
-     * @throws org.hibernate.StaleObjectStateException if a stateless session is about to write a stale hit
+     * @throws org.hibernate.StaleObjectStateException if a stale hit is about to be written
      */
     void beforeLock(SharedSessionContractImplementor session, RegionKey key);
 }

@@ -3,7 +3,6 @@ package io.concordcache.hibernate.verify;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.codec.KeyCodec;
-import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -16,14 +15,14 @@ import io.concordcache.raft.core.value.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
-import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.SelectableMapping;
-import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,43 +30,45 @@ import org.jspecify.annotations.Nullable;
  * current after the select, because a writer locks it before its commit. Confined to the session's thread.
  */
 final class HitCheck {
-    private record Selected(Hit hit, StoredEntity entity, RowQuery.Result rows) {}
+    private record Selected(Hit hit, StoredRows stored, RowQuery.Result rows) {}
 
     private final RegionContext context;
     private final Quarantine quarantine;
-    private final Function<String, StoredEntity> entities;
+    private final StoredMapping mapping;
     private final SharedSessionContractImplementor session;
     private final TransactionSync transaction;
 
     /** What was stored before this timestamp was committed before the select. */
     private final long began;
 
-    /** @param entities by the name of a concrete entity class */
     HitCheck(
             RegionContext context,
             Quarantine quarantine,
-            Function<String, StoredEntity> entities,
+            StoredMapping mapping,
             SharedSessionContractImplementor session) {
         this.context = context;
         this.quarantine = quarantine;
-        this.entities = entities;
+        this.mapping = mapping;
         this.session = session;
         transaction = TransactionSync.of(session);
         began = context.store().now();
     }
 
-    /** Returns whether a select could prove the hit stale. */
+    /** Returns whether a select could prove the hit stale. It cannot if the transaction has changed the rows, or a custom loader computes the state. */
     boolean canCheck(Hit hit) {
-        return !entityOf(hit).tables().isEmpty()
+        return !storedRowsOf(hit).tables().isEmpty()
                 && transaction.readsOnlyCommitsOfOthers()
                 && switch (hit.source) {
                     case FromEntry entry ->
-                        !transaction
-                                .pending()
-                                .cover(accessOf(hit).handle(), entry.key().bytes());
-                    case FromResult result ->
+                        context.mapping().loaderSql(hit.role()) == null
+                                && !transaction
+                                        .pending()
+                                        .cover(
+                                                accessOf(hit).handle(),
+                                                entry.key().bytes());
+                    case FromResult _ ->
                         quarantine.timestamps() instanceof TimestampsRegionImpl region
-                                && spacesOf(result.entity()).stream()
+                                && spacesOf(hit).stream()
                                         .noneMatch(space ->
                                                 transaction.pending().coverSpace(region, KeyCodec.ofQuerySpace(space)));
                 };
@@ -78,10 +79,10 @@ final class HitCheck {
         RowQuery query = new RowQuery(session);
         List<Selected> selected = new ArrayList<>();
         for (Hit hit : hits) {
-            StoredEntity entity = entityOf(hit);
-            RowQuery.Result rows = query.add(entity, hit.id.getIdentifier());
+            StoredRows stored = storedRowsOf(hit);
+            RowQuery.Result rows = query.add(stored, hit.id());
             if (rows != null) {
-                selected.add(new Selected(hit, entity, rows));
+                selected.add(new Selected(hit, stored, rows));
             }
         }
         query.execute();
@@ -89,13 +90,9 @@ final class HitCheck {
                 new StateComparison(session, context.values().marshaller());
         List<Hit> stale = new ArrayList<>();
         for (Selected each : selected) {
-            Function<SelectableMapping, @Nullable Object> values = each.rows.values();
-            // Without a row, the update or delete fails by itself.
-            List<String> differences = values == null
-                    ? List.of()
-                    : staleAttributes(each.hit, each.entity, new StoredPart.Row(session, comparison, values));
+            List<String> differences = staleAttributes(each, comparison);
             if (differences.isEmpty()) {
-                SessionHits.of(session).remove(each.hit.id);
+                SessionHits.of(session).remove(each.hit.key);
             } else {
                 each.hit.difference = String.join(", ", differences);
                 stale.add(each.hit);
@@ -104,43 +101,51 @@ final class HitCheck {
         evict(stale);
     }
 
-    private List<String> staleAttributes(Hit hit, StoredEntity entity, StoredPart.Row row) {
-        return switch (hit.source) {
-            case FromEntry entry -> {
-                List<String> differences =
-                        entity.differences(stateOf(hit, entry.value()).getDisassembledState(), row);
-                yield differences.isEmpty() || isStale(hit, entry.key().bytes(), entity, row) ? differences : List.of();
-            }
-            case FromResult result -> {
-                List<String> differences = entity.differences(disassemble(entity, result.attributes()), row);
-                yield differences.isEmpty() || isStale(hit, result) ? differences : List.of();
-            }
+    private List<String> staleAttributes(Selected selected, StateComparison comparison) {
+        Hit hit = selected.hit;
+        List<Map<SelectableMapping, @Nullable Object>> rows = selected.rows.rows();
+        if (rows == null) {
+            return List.of();
+        }
+        @Nullable
+        Object[] state = switch (hit.source) {
+            case FromEntry entry -> stateOf(hit, entry.value());
+            case FromResult result -> disassemble(result);
         };
+        List<String> differences = selected.stored.differences(state, rows, comparison);
+        boolean isStale = !differences.isEmpty()
+                && switch (hit.source) {
+                    case FromEntry entry ->
+                        isStale(
+                                hit,
+                                entry.key().bytes(),
+                                current -> storedRowsOf(hit, current).equals(selected.stored)
+                                        && !selected.stored
+                                                .differences(stateOf(hit, current), rows, comparison)
+                                                .isEmpty());
+                    case FromResult result -> isStale(hit, result);
+                };
+        return isStale ? differences : List.of();
     }
 
-    private boolean isStale(Hit hit, Bytes key, StoredEntity entity, StoredPart.Row row) {
+    /** Decodes the entry again, because the application may have edited a value that the hit shares with its instance. */
+    private boolean isStale(Hit hit, Bytes key, Predicate<Object> differs) {
         DomainAccess access = accessOf(hit);
         if (context.uncommitted().mayBeOwn(session, access.handle(), key)) {
             return false;
         }
         Entry entry = access.region().entry(key);
-        // Is decoded again, because the application may have edited a value that the hit shares with its instance.
-        Object value = entry != null
+        Object current = entry != null
                         && isShown(entry)
                         && entry.version() < transaction.pending().since(access.handle())
                 ? context.values().read(access.region().getName(), access.tag(), entry.value())
                 : null;
-        CacheEntry current = value == null ? null : stateOf(hit, value);
-        return (current != null
-                        && current.getSubclass().equals(entity.persister().getEntityName())
-                        && !entity.differences(current.getDisassembledState(), row)
-                                .isEmpty())
-                || quarantine.hasEvidenceSince(roleOf(entity.persister()), hit.time);
+        return (current != null && differs.test(current)) || quarantine.hasEvidenceSince(hit.role(), hit.time);
     }
 
     private boolean isStale(Hit hit, FromResult result) {
         TimestampsRegionImpl region = quarantine.timestamps();
-        List<String> spaces = spacesOf(result.entity());
+        List<String> spaces = spacesOf(hit);
         if (region == null
                 || spaces.stream()
                         .anyMatch(space -> context.uncommitted()
@@ -168,7 +173,7 @@ final class HitCheck {
         Set<Object> watched = new HashSet<>();
         Set<Object> unwatched = new HashSet<>();
         for (Hit hit : stale) {
-            for (Object reader : readersOf(entityOf(hit).persister())) {
+            for (Object reader : readersOf(hit)) {
                 (context.freshness().isWatched(reader) ? watched : unwatched).add(reader);
             }
             if (hit.source instanceof FromEntry && !accessOf(hit).isWatched()) {
@@ -179,60 +184,69 @@ final class HitCheck {
         quarantine.suspend(unwatched);
         quarantine.post(watched);
         quarantine.clear(unwatched);
-        StaleEntryEvictor evictor = new StaleEntryEvictor(session);
-        for (Hit hit : watched.isEmpty() ? List.<Hit>of() : stale) {
-            evictor.evict(hit.id.getPersister(), hit.id.getIdentifier());
+        if (!watched.isEmpty()) {
+            stale.forEach(hit -> new StaleEntryEvictor(session).evict(hit.entity(), hit.id())); // also its collections
         }
     }
 
-    private List<Object> readersOf(EntityPersister entity) {
-        List<Object> readers = new ArrayList<>(quarantine.timestamps() == null ? List.of() : spacesOf(entity));
-        if (context.mapping().cachedRoles().contains(roleOf(entity))) {
-            readers.add(roleOf(entity));
+    private List<Object> readersOf(Hit hit) {
+        List<Object> readers = new ArrayList<>(quarantine.timestamps() == null ? List.of() : spacesOf(hit));
+        if (context.mapping().cachedRoles().contains(hit.role())) {
+            readers.add(hit.role());
         }
         return readers;
     }
 
-    private @Nullable Object[] disassemble(StoredEntity entity, @Nullable Object[] attributes) {
-        @Nullable Object[] state = new Object[attributes.length];
+    private @Nullable Object[] disassemble(FromResult result) {
+        StoredEntity stored = mapping.entity(result.entity().getEntityName());
+        Type[] types = result.entity().getPropertyTypes();
+        @Nullable Object[] state = result.attributes().clone();
         for (int i = 0; i < state.length; i++) {
-            state[i] = LazyPropertyInitializer.UNFETCHED_PROPERTY;
-            if (entity.compares(i) && !LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(attributes[i])) {
-                state[i] = disassemble(entity.persister(), i, attributes[i]);
+            Object value = state[i];
+            if (value != null && stored.compares(i) && !LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)) {
+                try {
+                    state[i] = types[i].disassemble(value, session, null);
+                } catch (RuntimeException _) { // as for a reference to a removed entity
+                    state[i] = LazyPropertyInitializer.UNFETCHED_PROPERTY;
+                }
             }
         }
         return state;
     }
 
-    private @Nullable Object disassemble(EntityPersister entity, int attribute, @Nullable Object value) {
-        try {
-            return value == null ? null : entity.getPropertyTypes()[attribute].disassemble(value, session, null);
-        } catch (RuntimeException _) { // as for a reference to a removed entity
-            return LazyPropertyInitializer.UNFETCHED_PROPERTY;
-        }
+    private StoredRows storedRowsOf(Hit hit) {
+        return switch (hit.source) {
+            case FromEntry entry -> storedRowsOf(hit, entry.value());
+            case FromResult result -> mapping.entity(result.entity().getEntityName());
+        };
     }
 
-    private StoredEntity entityOf(Hit hit) {
-        return entities.apply(
-                switch (hit.source) {
-                    case FromEntry entry -> stateOf(hit, entry.value()).getSubclass();
-                    case FromResult result -> result.entity().getEntityName();
-                });
+    private StoredRows storedRowsOf(Hit hit, Object value) {
+        return hit.collection() instanceof CollectionPersister collection
+                ? mapping.collection(collection)
+                : mapping.entity(StateComparison.entryOf(hit.entity(), value).getSubclass());
     }
 
-    private static CacheEntry stateOf(Hit hit, Object value) {
-        return StateComparison.entryOf(hit.id.getPersister(), value);
+    private static Object[] stateOf(Hit hit, Object value) {
+        return hit.collection() instanceof CollectionPersister collection
+                ? StateComparison.elementsOf(collection, value)
+                : StateComparison.entryOf(hit.entity(), value).getDisassembledState();
     }
 
     private DomainAccess accessOf(Hit hit) {
-        return DomainAccess.of(session.getFactory(), roleOf(hit.id.getPersister()));
+        return DomainAccess.of(session.getFactory(), hit.role());
     }
 
-    private static Role roleOf(EntityPersister entity) {
-        return new Role(Role.Kind.ENTITY, entity.getRootEntityName());
-    }
-
-    private static List<String> spacesOf(EntityPersister entity) {
-        return Stream.of(entity.getPropertySpaces()).map(String::valueOf).toList();
+    private List<String> spacesOf(Hit hit) {
+        if (hit.collection() instanceof CollectionPersister collection) {
+            return List.of(collection.getCollectionSpaces());
+        }
+        String name = hit.source instanceof FromEntry entry
+                ? StateComparison.entryOf(hit.entity(), entry.value()).getSubclass()
+                : hit.entity().getEntityName();
+        return List.of(session.getFactory()
+                .getMappingMetamodel()
+                .getEntityDescriptor(name)
+                .getPropertySpaces());
     }
 }

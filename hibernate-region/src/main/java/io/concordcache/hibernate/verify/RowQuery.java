@@ -7,13 +7,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.dialect.Dialect;
@@ -25,7 +23,7 @@ import org.hibernate.type.descriptor.ValueBinder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One plain select of entities by their identifiers, in a session's transaction. Several tables are joined to a list of their numbers, so that each
+ * One plain select of entities and collections by their keys, in a session's transaction. Several tables are joined to a list of their numbers, so that each
  * row of the result holds one row of one table.
  */
 final class RowQuery {
@@ -36,34 +34,24 @@ final class RowQuery {
     /** For a database that limits a list or the parameters, and for a disjunction of composite keys. */
     private static final int FEW_KEYS = 500;
 
-    private static final Object UNREADABLE = new Object();
-
-    /** The rows of one entity instance. */
+    /** The rows with one key. */
     static final class Result {
         private final List<@Nullable Object> key = new ArrayList<>();
-        private final Map<SelectableMapping, @Nullable Object> values = new IdentityHashMap<>();
-        private boolean isAmbiguous;
+        private final List<Map<SelectableMapping, @Nullable Object>> rows = new ArrayList<>();
+        private boolean mayLackRows;
 
-        /** Returns null unless the identifier has found one row. The columns of a missing row in a further table are null. */
+        /** Returns null if the database has returned a key in another spelling, which may be this one. */
         @Nullable
-        Function<SelectableMapping, @Nullable Object> values() {
-            return values.isEmpty() || isAmbiguous ? null : this::valueOf;
-        }
-
-        private @Nullable Object valueOf(SelectableMapping column) {
-            Object value = values.get(column);
-            if (UNREADABLE.equals(value)) {
-                throw new IllegalStateException("the mapping cannot read " + column.getSelectionExpression());
-            }
-            return value;
+        List<Map<SelectableMapping, @Nullable Object>> rows() {
+            return mayLackRows ? null : rows;
         }
     }
 
-    private record Part(StoredEntity.Table table, List<JdbcMapping> keyTypes, Map<Object, Result> rows) {}
+    private record Part(StoredRows.Table table, List<JdbcMapping> keyTypes, Map<Object, Result> rows) {}
 
     private final SharedSessionContractImplementor session;
     private final Dialect dialect;
-    private final Map<StoredEntity, List<Part>> entities = new LinkedHashMap<>();
+    private final Map<StoredRows, List<Part>> partsOf = new LinkedHashMap<>();
     private final List<Part> parts = new ArrayList<>();
     private int columnCount;
     private int keyCount;
@@ -74,13 +62,12 @@ final class RowQuery {
         dialect = session.getJdbcServices().getDialect();
     }
 
-    /** Returns what {@link #execute} will fill, or null if the statement has no room for the entity, which must have tables. */
+    /** Returns what {@link #execute} will fill, or null if the statement has no room for the rows, which must have tables. */
     @Nullable
-    Result add(StoredEntity entity, Object id) {
+    Result add(StoredRows stored, Object id) {
         Result result = new Result();
         List<JdbcMapping> keyTypes = new ArrayList<>();
-        entity.persister()
-                .getIdentifierMapping()
+        stored.key()
                 .breakDownJdbcValues(
                         id,
                         (_, value, column) -> {
@@ -88,25 +75,25 @@ final class RowQuery {
                             keyTypes.add(column.getJdbcMapping());
                         },
                         session);
-        List<Part> own = entities.get(entity);
-        int keys = entity.tables().size() * keyTypes.size();
+        List<Part> own = partsOf.get(stored);
+        int keys = stored.tables().size() * keyTypes.size();
         int columns = own != null
                 ? 0
                 : keys
-                        + entity.tables().stream()
+                        + stored.tables().stream()
                                 .mapToInt(each -> each.columns().size())
                                 .sum();
         if (!parts.isEmpty()
                 && (keyCount + keys > maxKeys(hasCompositeKey || keyTypes.size() > 1)
                         || columnCount + columns > MAX_COLUMNS
-                        || (own == null && parts.size() + entity.tables().size() > MAX_TABLES))) {
+                        || (own == null && parts.size() + stored.tables().size() > MAX_TABLES))) {
             return null;
         }
         if (own == null) {
-            own = entity.tables().stream()
+            own = stored.tables().stream()
                     .map(table -> new Part(table, keyTypes, new HashMap<>()))
                     .toList();
-            entities.put(entity, own);
+            partsOf.put(stored, own);
             parts.addAll(own);
         }
         keyCount += keys;
@@ -147,7 +134,7 @@ final class RowQuery {
         } catch (SQLException e) {
             throw session.getJdbcServices()
                     .getSqlExceptionHelper()
-                    .convert(e, "cannot compare cached entities with their rows before writing them", sql);
+                    .convert(e, "cannot compare cached state with the database before writing it", sql);
         } finally {
             jdbc.getLogicalConnection().getResourceRegistry().release(statement);
             jdbc.afterStatementExecution();
@@ -186,7 +173,7 @@ final class RowQuery {
         return count == 1 ? one : "(" + String.join(" or ", Collections.nCopies(count, one)) + ")";
     }
 
-    @SuppressWarnings("unchecked") // the identifier's mapping has produced the values
+    @SuppressWarnings("unchecked") // the key's mapping has produced the values
     private void bind(PreparedStatement statement) throws SQLException {
         int position = 1;
         for (Part part : parts) {
@@ -206,14 +193,20 @@ final class RowQuery {
             for (JdbcMapping type : part.keyTypes) {
                 key.add(extract(rows, position++, type));
             }
-            Result result = key.stream().allMatch(Objects::isNull) ? null : part.rows.get(normalize(key));
-            for (SelectableMapping column : part.table.columns()) {
-                if (result != null) {
-                    result.isAmbiguous |= result.values.containsKey(column); // as in a table with history
-                    result.values.put(column, extract(rows, position, column.getJdbcMapping()));
+            if (key.stream().anyMatch(Objects::nonNull)) {
+                Map<SelectableMapping, @Nullable Object> values = new HashMap<>();
+                for (int i = 0; i < part.table.columns().size(); i++) {
+                    SelectableMapping column = part.table.columns().get(i);
+                    values.put(column, extract(rows, position + i, column.getJdbcMapping()));
                 }
-                position++;
+                Result result = part.rows.get(normalize(key));
+                if (result == null) {
+                    part.rows.values().forEach(each -> each.mayLackRows = true);
+                } else {
+                    result.rows.add(values);
+                }
             }
+            position += part.table.columns().size();
         }
     }
 
@@ -221,7 +214,7 @@ final class RowQuery {
         try {
             return type.getJdbcValueExtractor().extract(rows, position, session);
         } catch (SQLException | RuntimeException _) {
-            return UNREADABLE;
+            return StoredPart.Row.UNREADABLE;
         }
     }
 }

@@ -1,20 +1,25 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
-/** The entities that a session has from the cache, and has not found right in the database. Confined to the session's thread. */
+/** The entities and collections that a session has from the cache, and has not found right in the database. Confined to the session's thread. */
 final class SessionHits implements SessionReads.Hits {
     private static final int MIN_PRUNED = 1_000;
 
@@ -24,16 +29,19 @@ final class SessionHits implements SessionReads.Hits {
     /** Where the state of a hit came from. */
     sealed interface Source {}
 
-    /** The entity's own entry. */
+    /** The entry of an entity or a collection. */
     record FromEntry(RegionKey key, Object value) implements Source {}
 
-    /** A query result, which shows all commits before its timestamp. The attributes are copies. */
+    /** A query result, which shows all commits before its timestamp. The entity's attributes are copies. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record FromResult(EntityPersister entity, @Nullable Object[] attributes, long timestamp) implements Source {}
+    record FromResult(
+            EntityPersister entity, Object id, @Nullable Object[] attributes, long timestamp) implements Source {}
 
-    /** One entity from the cache. */
+    /** One entity or collection from the cache. */
     static final class Hit {
-        final EntityKey id;
+        /** An {@link EntityKey} or a {@link CollectionKey}. */
+        final Object key;
+
         final Source source;
 
         /** The store's timestamp at the hit. */
@@ -46,15 +54,43 @@ final class SessionHits implements SessionReads.Hits {
         @Nullable
         String difference;
 
-        Hit(EntityKey id, Source source, long time) {
-            this.id = id;
+        Hit(Object key, Source source, long time) {
+            this.key = key;
             this.source = source;
             this.time = time;
+        }
+
+        /** Returns the entity's identifier, or that of the collection's owner. */
+        Object id() {
+            return switch (source) {
+                case FromEntry entry -> entry.key.id();
+                case FromResult result -> result.id;
+            };
+        }
+
+        /** Returns null for an entity. */
+        @Nullable
+        CollectionPersister collection() {
+            return source instanceof FromEntry entry ? entry.key.collection() : null;
+        }
+
+        /** Returns the entity's class or one of its superclasses, or the collection's owner. */
+        EntityPersister entity() {
+            return key instanceof EntityKey id
+                    ? id.getPersister()
+                    : Objects.requireNonNull(collection()).getOwnerEntityPersister();
+        }
+
+        /** Returns the role, which need not be cached. */
+        Role role() {
+            return collection() instanceof CollectionPersister collection
+                    ? new Role(Role.Kind.COLLECTION, collection.getRole())
+                    : new Role(Role.Kind.ENTITY, entity().getRootEntityName());
         }
     }
 
     private final SharedSessionContractImplementor session;
-    private final SequencedMap<EntityKey, Hit> hits = new LinkedHashMap<>();
+    private final SequencedMap<Object, Hit> hits = new LinkedHashMap<>();
     private int pruneAt = MIN_PRUNED;
 
     /** The selects that hits are certain to have saved, less those of checks. */
@@ -79,8 +115,8 @@ final class SessionHits implements SessionReads.Hits {
     }
 
     @Nullable
-    Hit get(EntityKey id) {
-        return hits.get(id);
+    Hit get(Object key) {
+        return hits.get(key);
     }
 
     void add(Hit hit) {
@@ -89,15 +125,21 @@ final class SessionHits implements SessionReads.Hits {
                 hits.pollFirstEntry();
             }
         } else if (hits.size() >= pruneAt) {
-            hits.keySet()
-                    .removeIf(id -> !session.getPersistenceContextInternal().containsEntity(id));
+            hits.keySet().removeIf(key -> !isInSession(key));
             pruneAt = Math.max(MIN_PRUNED, 2 * hits.size());
         }
-        hits.put(hit.id, hit);
+        hits.put(hit.key, hit);
     }
 
-    void remove(EntityKey id) {
-        hits.remove(id);
+    void remove(Object key) {
+        hits.remove(key);
+    }
+
+    boolean isInSession(Object key) {
+        PersistenceContext managed = session.getPersistenceContextInternal();
+        return key instanceof EntityKey id
+                ? managed.containsEntity(id)
+                : managed.getCollection((CollectionKey) key) != null;
     }
 
     void onSavedSelect() {
@@ -105,21 +147,19 @@ final class SessionHits implements SessionReads.Hits {
     }
 
     /**
-     * Returns the hits that one select should check together with a given one, which comes first. Those are the hits of its entity hierarchy. But the
+     * Returns the hits that one select should check together with a given one, which comes first. Those are the hits of its role. But the
      * last select that hits have paid for checks them all, because a join may have loaded them together.
      */
     List<Hit> nextCheck(Hit first, Predicate<Hit> mayBeWritten) {
         boolean isLast = savedSelects <= 1;
         savedSelects = Math.max(0, savedSelects - 1);
-        String root = first.id.getPersister().getRootEntityName();
+        Role role = first.role();
         return Stream.concat(
                         Stream.of(first),
                         hits.values().stream()
                                 .filter(each -> each.difference == null
-                                        && !each.id.equals(first.id)
-                                        && (isLast
-                                                || root.equals(
-                                                        each.id.getPersister().getRootEntityName()))
+                                        && !each.key.equals(first.key)
+                                        && (isLast || role.equals(each.role()))
                                         && mayBeWritten.test(each)))
                 .toList();
     }

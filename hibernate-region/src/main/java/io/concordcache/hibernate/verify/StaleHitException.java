@@ -2,7 +2,7 @@ package io.concordcache.hibernate.verify;
 
 import org.hibernate.StaleObjectStateException;
 
-/** Refuses to write an entity whose cached state another program has outdated. JPA and Spring report it as an optimistic lock failure. */
+/** Refuses to write an entity or its collection whose cached state another program has outdated. JPA and Spring report it as an optimistic lock failure. */
 final class StaleHitException extends StaleObjectStateException {
     private static final long serialVersionUID = 1;
 

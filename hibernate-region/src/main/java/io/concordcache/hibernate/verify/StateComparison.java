@@ -31,6 +31,10 @@ final class StateComparison {
         this.marshaller = marshaller;
     }
 
+    SharedSessionContractImplementor session() {
+        return session;
+    }
+
     static CacheEntry entryOf(EntityPersister entity, Object value) {
         return (CacheEntry) entity.getCacheEntryStructure().destructure(value, entity.getFactory());
     }

@@ -2,8 +2,9 @@ package io.concordcache.hibernate.verify;
 
 import java.io.Serializable;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.hibernate.JDBCException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.persister.entity.EntityPersister;
@@ -11,23 +12,45 @@ import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/** A part of an entity's disassembled state, and the columns that store it. It reads them as a load would, so that rounding and padding do not differ. */
+/** A part of the disassembled state of an entity or a collection, and the columns that store it. It reads them as a load would, so that rounding and padding do not differ. */
 sealed interface StoredPart {
-    /** The JDBC values of an entity's columns. Asking for one that cannot be read throws. */
-    record Row(
-            SharedSessionContractImplementor session,
-            StateComparison comparison,
-            Function<SelectableMapping, @Nullable Object> values) {
+    /** The JDBC values of some columns. */
+    record Row(StateComparison comparison, Map<SelectableMapping, @Nullable Object> values) {
+        /** Stands for a value that the mapping cannot read. */
+        static final Object UNREADABLE = new Object();
+
+        Match compare(StoredPart part, @Nullable Object state) {
+            try {
+                return part.compare(state, this);
+            } catch (JDBCException e) {
+                throw e;
+            } catch (RuntimeException _) { // of the application's types, or of an unreadable value
+                return Match.UNKNOWN;
+            }
+        }
+
+        private SharedSessionContractImplementor session() {
+            return comparison.session();
+        }
+
+        private @Nullable Object jdbcValue(SelectableMapping column) {
+            Object value = values.get(column);
+            if (UNREADABLE.equals(value)) {
+                throw new IllegalStateException("the mapping cannot read " + column.getSelectionExpression());
+            }
+            return value;
+        }
+
         private boolean isNull(SelectableMapping column) {
-            return values.apply(column) == null;
+            return jdbcValue(column) == null;
         }
 
         private @Nullable Object domainValue(SelectableMapping column) {
-            return column.getJdbcMapping().convertToDomainValue(values.apply(column));
+            return column.getJdbcMapping().convertToDomainValue(jdbcValue(column));
         }
 
         private @Nullable Object disassemble(Type type, @Nullable Object value) {
-            return value == null ? null : type.disassemble(value, session, null);
+            return value == null ? null : type.disassemble(value, session(), null);
         }
     }
 
@@ -73,7 +96,9 @@ sealed interface StoredPart {
             }
             // The state may be that of a copy, which a converter has made.
             return row.comparison.compareState(
-                    type, state, row.disassemble(type, type.deepCopy(value, row.session.getFactory())));
+                    type,
+                    state,
+                    row.disassemble(type, type.deepCopy(value, row.session().getFactory())));
         }
     }
 
@@ -106,16 +131,16 @@ sealed interface StoredPart {
             if (state == null || isEmpty) {
                 return Match.of(state == null && isEmpty);
             }
-            Object served = type.assemble((Serializable) state, row.session, null);
-            Object[] cached = type.getPropertyValues(served, row.session);
+            Object served = type.assemble((Serializable) state, row.session(), null);
+            Object[] cached = type.getPropertyValues(served, row.session());
             Object[] loaded = type.getPropertyValues(
                     type.replacePropertyValues(
-                            type.deepCopy(served, row.session.getFactory()),
+                            type.deepCopy(served, row.session().getFactory()),
                             parts.stream()
                                     .<@Nullable Object>map(row::domainValue)
                                     .toArray(),
-                            row.session),
-                    row.session);
+                            row.session()),
+                    row.session());
             Type[] types = type.getSubtypes();
             return Match.ofAll(
                     types.length,
@@ -156,7 +181,7 @@ sealed interface StoredPart {
             // A join also loads a dangling reference as null.
             return !mayHideTarget
                             && target.getDatabaseSnapshot(
-                                            idType.assemble((Serializable) id, row.session, null), row.session)
+                                            idType.assemble((Serializable) id, row.session(), null), row.session())
                                     != null
                     ? Match.DIFFERENT
                     : Match.UNKNOWN;

@@ -2,7 +2,6 @@ package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
-import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.transaction.LoadOrigin;
@@ -11,10 +10,9 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionHits.FromEntry;
 import io.concordcache.hibernate.verify.SessionHits.FromResult;
 import io.concordcache.hibernate.verify.SessionHits.Hit;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
@@ -26,39 +24,44 @@ import org.hibernate.event.spi.FlushEntityEventListener;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.event.spi.PreLoadEvent;
 import org.hibernate.event.spi.PreLoadEventListener;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes which entities a session has from the cache, and has them compared with their rows before it writes one (ADR 60). That happens in the dirty check,
- * because the flush's own locks would then remove the entries. Thread-safe.
+ * Notes which entities and collections a session has from the cache, and has them compared with their rows before it writes one (ADR 60). That precedes the flush's statements,
+ * whose locks would remove the entries. Thread-safe.
  */
 public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListener, FlushEntityEventListener {
     private final RegionContext context;
     private final Quarantine quarantine;
-    private final Map<String, StoredEntity> entities = new ConcurrentHashMap<>();
+    private final StoredMapping mapping;
 
     /** Creates a check, which does not use the context yet. */
     public WriteBackCheck(RegionContext context) {
         this.context = context;
         quarantine = new Quarantine(context);
+        mapping = new StoredMapping(context);
     }
 
     @Override
     public void onHit(SharedSessionContractImplementor session, RegionKey key, Object value) {
-        EntityPersister entity = Objects.requireNonNull(key.entity());
-        if (!entity.isMutable()) {
+        boolean mayBeWrittenBack = key.collection() instanceof CollectionPersister collection
+                ? session instanceof EventSource
+                        && !mapping.collection(collection).tables().isEmpty()
+                : Objects.requireNonNull(key.entity()).isMutable();
+        if (!mayBeWrittenBack) {
             return;
         }
         SessionHits hits = SessionHits.of(session);
-        EntityKey id = session.generateEntityKey(key.id(), entity);
-        Hit earlier = hits.get(id);
+        Object id = idOf(session, key);
         // An instance also asks for its lazy attributes.
-        if (earlier == null
-                || !earlier.isAssembled
-                || !session.getPersistenceContextInternal().containsEntity(id)) {
-            hits.add(new Hit(id, new FromEntry(key, value), context.store().now()));
+        if (key.entity() == null
+                || !(hits.get(id) instanceof Hit earlier && earlier.isAssembled && hits.isInSession(id))) {
+            Hit hit = new Hit(id, new FromEntry(key, value), context.store().now());
+            hit.isAssembled = key.entity() == null;
+            hits.add(hit);
         }
     }
 
@@ -95,7 +98,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
                 && origin.trustsEntity(entity.getRootEntityName(), null)) {
             Hit copy = new Hit(
                     id,
-                    new FromResult(entity, copy(entity, event.getState()), resultTime),
+                    new FromResult(entity, event.getId(), copy(entity, event.getState()), resultTime),
                     context.store().now());
             copy.isAssembled = true;
             hits.add(copy);
@@ -106,7 +109,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
 
     /** Leaves out the values that the application could edit although Hibernate does not copy them. */
     private @Nullable Object[] copy(EntityPersister entity, @Nullable Object[] attributes) {
-        StoredEntity stored = storedEntity(entity.getEntityName());
+        StoredEntity stored = mapping.entity(entity.getEntityName());
         Type[] types = entity.getPropertyTypes();
         @Nullable Object[] copies = attributes.clone();
         for (int i = 0; i < copies.length; i++) {
@@ -147,7 +150,10 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         if (hit == null) {
             return;
         }
-        if (!(session instanceof EventSource)) {
+        boolean precedesWrite = !(session instanceof EventSource)
+                || (key.collection() != null
+                        && session.getPersistenceContextInternal().isFlushing());
+        if (precedesWrite) {
             check(session, hit);
             requireFresh(hit);
         } else if (hit.isAssembled && Callers.isLockUpgrade()) {
@@ -160,30 +166,23 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
             return;
         }
         SessionHits hits = SessionHits.of(session);
-        HitCheck check = new HitCheck(context, quarantine, this::storedEntity, session);
-        if (isCheckable(hit) && check.canCheck(hit)) {
-            check.run(hits.nextCheck(
-                    hit, other -> mayBeWritten(session, other) && isCheckable(other) && check.canCheck(other)));
+        HitCheck check = new HitCheck(context, quarantine, mapping, session);
+        if (check.canCheck(hit)) {
+            check.run(hits.nextCheck(hit, other -> mayBeWritten(session, other) && check.canCheck(other)));
         } else {
-            hits.remove(hit.id);
+            hits.remove(hit.key);
         }
-    }
-
-    /** A custom loader may compute the state. */
-    private boolean isCheckable(Hit hit) {
-        return hit.source instanceof FromResult
-                || context.mapping()
-                                .loaderSql(new Role(
-                                        Role.Kind.ENTITY, hit.id.getPersister().getRootEntityName()))
-                        == null;
     }
 
     private static boolean mayBeWritten(SharedSessionContractImplementor session, Hit hit) {
         if (!(session instanceof EventSource)) {
             return true;
         }
+        if (!(hit.key instanceof EntityKey id)) {
+            return SessionHits.of(session).isInSession(hit.key);
+        }
         PersistenceContext managed = session.getPersistenceContextInternal();
-        Object instance = hit.isAssembled ? managed.getEntity(hit.id) : null;
+        Object instance = hit.isAssembled ? managed.getEntity(id) : null;
         EntityEntry entry = instance == null ? null : managed.getEntry(instance);
         return entry != null && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.DELETED);
     }
@@ -191,19 +190,13 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
     private static void requireFresh(Hit hit) {
         String difference = hit.difference;
         if (difference != null) {
-            throw new StaleHitException(hit.id.getPersister().getEntityName(), hit.id.getIdentifier(), difference);
+            throw new StaleHitException(hit.entity().getEntityName(), hit.id(), difference);
         }
     }
 
-    private StoredEntity storedEntity(String name) {
-        return entities.computeIfAbsent(
-                name,
-                _ -> new StoredEntity(
-                        context.sessionFactory().getMappingMetamodel().getEntityDescriptor(name),
-                        context.mapping().entity(name).layout()));
-    }
-
-    private static EntityKey idOf(SharedSessionContractImplementor session, RegionKey key) {
-        return session.generateEntityKey(key.id(), Objects.requireNonNull(key.entity()));
+    private static Object idOf(SharedSessionContractImplementor session, RegionKey key) {
+        return key.collection() instanceof CollectionPersister collection
+                ? new CollectionKey(collection, key.id())
+                : session.generateEntityKey(key.id(), Objects.requireNonNull(key.entity()));
     }
 }

@@ -13,6 +13,7 @@ import io.concordcache.hibernate.verify.Specimens.Poster;
 import io.concordcache.hibernate.verify.Specimens.Shape;
 import io.concordcache.hibernate.verify.Specimens.Specimen;
 import jakarta.persistence.OptimisticLockException;
+import jakarta.persistence.PessimisticLockException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -27,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -70,9 +72,15 @@ abstract class ColumnTypesContract extends WriteBackFixture {
             int before = checks.get();
             first.inTransaction(session -> read(session, 1, byQuery).randomize(random, session));
             assertThat(checks).as("seed %d, round %d", SEED, round).hasValue(before + 1);
-            cache(session -> session.find(Poster.class, 1L));
-            first.inTransaction(session -> session.find(Poster.class, 1L).randomize(random));
-            assertThat(checks).hasValue(before + 2);
+            cache(session -> {
+                Poster poster = session.find(Poster.class, 1L);
+                Stream.of(poster.sizes, poster.verses, poster.bins).forEach(Hibernate::initialize);
+            });
+            first.inTransaction(session -> {
+                session.find(Poster.class, 1L).randomize(random);
+                session.find(Poster.class, 1L).extend(random, session);
+            });
+            assertThat(checks).hasValueBetween(before + 2, before + 3);
         }
         assertThat(VerifiedHits.of(List.of(first)).wrong()).isZero();
     }
@@ -107,6 +115,8 @@ abstract class ColumnTypesContract extends WriteBackFixture {
                         } catch (OptimisticLockException e) {
                             // Hibernate itself fails if another transaction deletes the row of the secondary table.
                             failures.addAndGet(e.getCause() instanceof StaleHitException ? 1 : 0);
+                        } catch (PessimisticLockException _) {
+                            // On MariaDB, an HQL update of an entity with two tables can deadlock.
                         }
                     }
                     return null;
@@ -119,7 +129,7 @@ abstract class ColumnTypesContract extends WriteBackFixture {
         return failures.get();
     }
 
-    /** Each transaction writes one row, so that none deadlocks. */
+    /** Each transaction writes one row, to avoid deadlocks. */
     private void step(SessionFactory node, Random random, boolean hidesJdbc) throws Exception {
         long id = random.nextLong(1, 3);
         boolean byQuery = random.nextBoolean();

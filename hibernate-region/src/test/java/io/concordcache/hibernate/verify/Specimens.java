@@ -4,6 +4,7 @@ import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
@@ -15,7 +16,9 @@ import jakarta.persistence.IdClass;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
 import jakarta.persistence.Lob;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OrderColumn;
 import jakarta.persistence.SecondaryTable;
 import java.io.Serializable;
 import java.math.BigDecimal;
@@ -26,6 +29,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +38,10 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.hibernate.Session;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.ColumnTransformer;
 import org.hibernate.annotations.Generated;
@@ -274,6 +281,30 @@ final class Specimens {
         @Embedded
         @JdbcTypeCode(SqlTypes.JSON)
         Label label;
+
+        @ElementCollection
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Size> sizes = new ArrayList<>();
+
+        @ElementCollection
+        @OrderColumn(name = "place")
+        @Convert(converter = Salting.class)
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<String> verses = new ArrayList<>();
+
+        @ManyToMany
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Bin> bins = new ArrayList<>();
+
+        void extend(Random random, Session session) {
+            Size size = new Size();
+            size.width = BigDecimal.valueOf(random.nextInt(1000), 2);
+            size.depth = Specimen.maybe(random, random::nextInt);
+            sizes.add(size);
+            verses.add(random.nextInt(verses.size() + 1), "Ab" + random.nextInt(3));
+            bins.add(session.find(Bin.class, new BinKey("row", random.nextInt(1, 3))));
+            Stream.of(sizes, verses, bins).filter(each -> each.size() > 3).forEach(List::removeFirst);
+        }
 
         void randomize(Random random) {
             edits++;

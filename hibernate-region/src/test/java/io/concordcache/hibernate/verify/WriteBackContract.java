@@ -7,20 +7,29 @@ import static org.junit.jupiter.api.Named.named;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.VerifiedHits;
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OptimisticLockException;
+import jakarta.persistence.OrderColumn;
 import jakarta.persistence.Version;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StaleObjectStateException;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.OptimisticLockType;
 import org.hibernate.annotations.OptimisticLocking;
@@ -44,6 +53,19 @@ abstract class WriteBackContract extends WriteBackFixture {
 
         String name;
         int rating;
+
+        @ElementCollection
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<String> tags = new ArrayList<>();
+
+        @ElementCollection
+        @OrderColumn(name = "place")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<String> steps = new ArrayList<>();
+
+        @ManyToMany
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Guarded> awards = new ArrayList<>();
     }
 
     @Entity(name = "Product")
@@ -169,6 +191,47 @@ abstract class WriteBackContract extends WriteBackFixture {
         assertRefused(first, rename, "price");
         second.inTransaction(rename::accept);
         assertThat(select("select price from Ticket where name = 'month'")).isEqualTo("12");
+    }
+
+    @Test
+    void aStaleBagOrListIsNotRewritten() throws Exception {
+        openShop(Map.of());
+        foreign(
+                "insert into Guarded (id, price) values (2, 10), (3, 10)",
+                "insert into Maker_tags (Maker_id, tags) values (1, 'a'), (1, 'a')",
+                "insert into Maker_steps (Maker_id, place, steps) values (1, 0, 'a'), (1, 1, 'b')",
+                "insert into Maker_Guarded (Maker_id, awards_id) values (1, 1)");
+        assertRewriteChecked(
+                "tags", maker -> maker.tags, (tags, _) -> tags.add("b"), "delete from Maker_tags where tags = 'b'");
+        assertRewriteChecked(
+                "steps",
+                maker -> maker.steps,
+                (steps, _) -> steps.addFirst("c"),
+                "update Maker_steps set steps = case steps when 'a' then 'b' when 'b' then 'a' else steps end");
+        assertRewriteChecked(
+                "awards",
+                maker -> maker.awards,
+                (awards, session) -> awards.add(session.getReference(Guarded.class, 2L)),
+                "insert into Maker_Guarded (Maker_id, awards_id) values (1, 3)");
+        assertThat(select("select count(*) from Maker_tags")).isEqualTo("3");
+        assertThat(select("select steps from Maker_steps where place = 3")).isEqualTo("a");
+        assertThat(select("select sum(awards_id) from Maker_Guarded")).isEqualTo("8");
+    }
+
+    /** Edits a hit that is right, then one that is stale, and retries. */
+    private <T> void assertRewriteChecked(
+            String attribute,
+            Function<Maker, List<T>> collection,
+            BiConsumer<List<T>, Session> change,
+            String foreignSql) {
+        Consumer<Session> read = session -> Hibernate.initialize(collection.apply(session.find(Maker.class, 1L)));
+        Consumer<Session> edit = session -> change.accept(collection.apply(session.find(Maker.class, 1L)), session);
+        cache(read);
+        first.inTransaction(edit::accept);
+        cache(read);
+        foreign(foreignSql);
+        assertRefused(first, edit, attribute);
+        second.inTransaction(edit::accept);
     }
 
     @Test

@@ -1,0 +1,96 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.metamodel.mapping.AttributeMapping;
+import org.hibernate.metamodel.mapping.BasicValuedModelPart;
+import org.hibernate.metamodel.mapping.EmbeddableMappingType;
+import org.hibernate.metamodel.mapping.EmbeddableValuedModelPart;
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.metamodel.mapping.SelectableMapping;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.EntityType;
+import org.hibernate.type.Type;
+
+/**
+ * Derives the {@link StoredPart} of an attribute or an element from its mapping.
+ *
+ * @param mayHideTarget whether a null may stand for a reference to a row that exists
+ */
+record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
+    static final StoredPart IGNORED = new StoredPart.Ignored();
+
+    StoredPart of(ModelPart part, Type type) {
+        if (type.isCollectionType()
+                || type.isAnyType()
+                || (part instanceof AttributeMapping attribute
+                        && !attribute.getAttributeMetadata().isUpdatable())) {
+            return IGNORED;
+        }
+        if (part instanceof EmbeddableValuedModelPart embedded && type instanceof CompositeType composite) {
+            return ofEmbeddable(embedded.getEmbeddableTypeDescriptor(), composite);
+        }
+        List<SelectableMapping> columns = new ArrayList<>();
+        part.forEachSelectable((_, column) -> columns.add(column));
+        if (columns.isEmpty() || !columns.stream().allMatch(StoredParts::isComparable)) {
+            return IGNORED;
+        }
+        if (type instanceof EntityType reference && !reference.isOneToOne() && reference.isReferenceToPrimaryKey()) {
+            EntityPersister target = reference.getAssociatedEntityPersister(factory);
+            List<Type> keyTypes = target.getIdentifierType() instanceof CompositeType id
+                    ? List.of(id.getSubtypes())
+                    : List.of(target.getIdentifierType());
+            return keyTypes.size() == columns.size() && keyTypes.stream().allMatch(BasicType.class::isInstance)
+                    ? new StoredPart.Reference(target, keyTypes, columns, mayHideTarget)
+                    : IGNORED;
+        }
+        return type instanceof BasicType && part instanceof BasicValuedModelPart
+                ? new StoredPart.Value(type, columns.getFirst())
+                : IGNORED;
+    }
+
+    private StoredPart ofEmbeddable(EmbeddableMappingType embeddable, CompositeType type) {
+        SelectableMapping aggregate = embeddable.getAggregateMapping();
+        if (aggregate != null) {
+            return isComparable(aggregate) && hasOnlyValues(type) ? new StoredPart.Value(type, aggregate) : IGNORED;
+        }
+        if (embeddable.isPolymorphic() || type.getSubtypes().length != embeddable.getNumberOfAttributeMappings()) {
+            return IGNORED;
+        }
+        List<StoredPart> parts = new ArrayList<>();
+        for (int i = 0; i < type.getSubtypes().length; i++) {
+            parts.add(of(embeddable.getAttributeMapping(i), type.getSubtypes()[i]));
+        }
+        if (!ModelInternals.isUserType(type)) {
+            return new StoredPart.Embedded(parts);
+        }
+        return parts.stream().allMatch(StoredPart.Value.class::isInstance)
+                ? new StoredPart.Composite(
+                        type, parts.stream().flatMap(StoredPart::columns).toList())
+                : IGNORED;
+    }
+
+    static boolean hasOnlyValues(Type type) {
+        return type instanceof CompositeType composite
+                ? !type.isAnyType() && Stream.of(composite.getSubtypes()).allMatch(StoredParts::hasOnlyValues)
+                : !type.isAssociationType();
+    }
+
+    private static boolean isComparable(SelectableMapping column) {
+        Class<?> type = column.getJdbcMapping().getJdbcJavaType().getJavaTypeClass();
+        String read = column.getCustomReadExpression();
+        return column.isUpdateable()
+                && !column.isFormula()
+                && !Blob.class.isAssignableFrom(type)
+                && !Clob.class.isAssignableFrom(type)
+                && (read == null || !SqlTraits.isVolatile(read))
+                && ModelInternals.isSelectedPlainly(column.getJdbcMapping().getJdbcType());
+    }
+}

@@ -1,0 +1,22 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.stress.Database;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+
+/** Its transactions read from snapshots. */
+@Tag("system")
+@Tag("long")
+class MariadbColumnTypesTest extends ColumnTypesContract {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.SINGLE_NODE;
+    }
+
+    @Override
+    String createDatabase() throws IOException {
+        return SharedServers.take(Database.MARIADB).createDatabase();
+    }
+}
