@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * instance clears after its own reading of a new catalog, because until then its writes may have missed a cascade or trigger. Thread-safe.
  */
 public final class DatabaseCheck implements AutoCloseable {
+    /** Names the cache in which the instances find each other. It holds no data of the database. */
+    public static final String REGION = "concord-instances";
+
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseCheck.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -271,7 +274,7 @@ public final class DatabaseCheck implements AutoCloseable {
         String identity = probe.identity();
         isPolled = baseline.reader() != null && identity != null && hasSpareConnections();
         if (isShared && identity != null) {
-            peers = new Peers(context, identity, new Peers.Listener() {
+            peers = new Peers(context.store(), context.qualify(REGION), identity, new Peers.Listener() {
                 @Override
                 public void onSchemaChange(long version) {
                     synchronized (demands) {
@@ -347,7 +350,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private void compare(Set<Demand> round, @Nullable FingerprintReader reader) throws SQLException {
         if (!hasSpareConnections()) {
             if (round.contains(Demand.REREAD)) {
-                var unused = Connections.runInOpenTransaction(context.sessionFactory(), connection -> {
+                var _ = Connections.runInOpenTransaction(context.sessionFactory(), connection -> {
                     probe.rereadCatalog(connection);
                     return true;
                 });
@@ -409,7 +412,7 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     private void borrow(Work work) throws SQLException {
-        var unused = BackgroundLoans.during(() -> Connections.run(context.sessionFactory(), connection -> {
+        var _ = BackgroundLoans.during(() -> Connections.run(context.sessionFactory(), connection -> {
             if (!isPolled) {
                 work.run(connection);
                 return true;
@@ -433,7 +436,7 @@ public final class DatabaseCheck implements AutoCloseable {
         isClosed = true;
         demands.wake();
         try {
-            var unused = !thread.isAlive() || thread.join(STOP_TIMEOUT);
+            var _ = !thread.isAlive() || thread.join(STOP_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

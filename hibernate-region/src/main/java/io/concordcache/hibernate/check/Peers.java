@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.check;
 
-import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheDefinition;
@@ -25,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Peers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
-    private static final String CACHE = "concord-instances";
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RENEWAL_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -61,9 +59,9 @@ final class Peers implements AutoCloseable {
     private long generation;
     private long dueNanos = System.nanoTime();
 
-    Peers(RegionContext context, String identity, Listener listener) {
-        store = context.store();
-        cacheName = CacheDefinition.nameOfRegion(context.qualify(CACHE));
+    Peers(StoreConnection store, String region, String identity, Listener listener) {
+        this.store = store;
+        cacheName = CacheDefinition.nameOfRegion(region);
         this.identity = identity;
         this.listener = listener;
     }
@@ -80,7 +78,7 @@ final class Peers implements AutoCloseable {
 
     /** Waits a bounded time until the other instances have acted on a signal. After a failure, {@link #maintain} sends it. */
     void announce(Signal signal) {
-        var unused = ask(signal);
+        var _ = ask(signal);
     }
 
     private List<Presence> ask(Signal signal) {
@@ -160,13 +158,13 @@ final class Peers implements AutoCloseable {
                         new Roster(store.store(), cacheName, identity, instance, () -> store.runLater(this::respond));
                 roster = opened;
                 if (hasOpened) {
-                    var unused = receiveAll(opened);
+                    var _ = receiveAll(opened);
                 } else {
                     seen.putAll(opened.signals());
                     hasOpened = true;
                 }
                 for (Signal signal : List.copyOf(unsent)) {
-                    var unused = raise(opened, signal);
+                    var _ = raise(opened, signal);
                 }
                 renew(opened);
                 dueNanos = System.nanoTime() + RENEWAL_NANOS;
@@ -252,8 +250,12 @@ final class Peers implements AutoCloseable {
     public void close() {
         isClosed = true;
         Roster open = roster;
-        if (open != null && store.store().outage() == null) {
-            open.leave();
+        try {
+            if (open != null && store.store().outage() == null) {
+                open.leave();
+            }
+        } catch (StoreException | IllegalStateException e) {
+            LOG.debug("The next instance to start will wait for this one", e);
         }
         closeRoster();
     }

@@ -122,7 +122,7 @@ final class Roster implements AutoCloseable {
     }
 
     void renew(Presence presence) {
-        var unused = write(own, new Mutation.Put(presence.encode(), TTL));
+        var _ = write(own, new Mutation.Put(presence.encode(), TTL));
     }
 
     private Outcome write(Bytes key, Mutation mutation) {
@@ -178,7 +178,7 @@ final class Roster implements AutoCloseable {
 
     /** Removes this instance's entry, so that the next one to start does not wait for it. Waits a short time at most. */
     void leave() {
-        var unused =
+        var _ =
                 BestEffort.await(store.submit(new Command.Write(cacheId, own, Condition.ANY, Mutation.REMOVE)), 500);
     }
 

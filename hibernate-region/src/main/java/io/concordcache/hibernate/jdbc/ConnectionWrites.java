@@ -118,11 +118,11 @@ final class ConnectionWrites implements ConnectionAdvice {
         if (checks.endTransaction() && !target.getAutoCommit()) {
             WriteSet everything = collect(null, Subscriber::anything, new Parameters());
             if (everything != null) {
-                var unused = transaction().execute(everything, () -> null, Runnable::run);
+                var _ = transaction().execute(everything, () -> null, Runnable::run);
             }
         }
         if (transaction == null) {
-            var unused = call.run();
+            var _ = call.run();
         } else {
             transaction().commit(call);
         }
@@ -131,7 +131,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     @Override
     public void mayCommit(DriverCall call) throws SQLException {
         if (transaction == null) {
-            var unused = call.run();
+            var _ = call.run();
         } else {
             transaction().mayCommit(call);
         }
@@ -139,8 +139,8 @@ final class ConnectionWrites implements ConnectionAdvice {
 
     @Override
     public void rollback(DriverCall call) throws SQLException {
-        var unused = call.run();
-        var unusedToo = checks.endTransaction();
+        var _ = call.run();
+        var _ = checks.endTransaction();
         if (transaction != null) {
             transaction().end();
         }
@@ -149,7 +149,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     @Override
     public void close(DriverCall call) throws SQLException {
         if (transaction == null) {
-            var unused = call.run();
+            var _ = call.run();
         } else {
             transaction().close(call);
         }
@@ -249,7 +249,7 @@ final class ConnectionWrites implements ConnectionAdvice {
         @Override
         public void changeRow(DriverCall call) throws SQLException {
             String query = lastSql;
-            var unused = run(
+            var _ = run(
                     collect(
                             null,
                             each -> query == null ? each.anything() : each.planOfRowChange(query),

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -54,6 +55,7 @@ final class StartupRegions implements AutoCloseable {
                 listed = store.store().caches().stream()
                         .filter(cache -> cache.definition().name().startsWith(prefix))
                         .filter(cache -> !cache.definition().name().endsWith(InstanceRegistry.REGION))
+                        .filter(cache -> !cache.definition().name().endsWith(DatabaseCheck.REGION))
                         .map(cache -> RoleHandle.ofRegion(UnmappedRegion.of(cache)))
                         .toList();
             } catch (StoreException e) {
