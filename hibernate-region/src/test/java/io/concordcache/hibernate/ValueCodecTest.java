@@ -34,6 +34,9 @@ class ValueCodecTest {
     private List<Bytes> stored() {
         List<Bytes> all = new ArrayList<>();
         for (CacheInfo cache : store.caches()) {
+            if (cache.definition().name().contains("concord-")) {
+                continue; // describes the instances
+            }
             store.keys(cache.id(), ReadLevel.LINEARIZABLE).forEachRemaining(key -> {
                 Entry entry = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
                 if (entry.value().length() > 0) { // empty values are table timestamps

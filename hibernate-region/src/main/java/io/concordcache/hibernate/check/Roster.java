@@ -178,8 +178,7 @@ final class Roster implements AutoCloseable {
 
     /** Removes this instance's entry, so that the next one to start does not wait for it. Waits a short time at most. */
     void leave() {
-        var _ =
-                BestEffort.await(store.submit(new Command.Write(cacheId, own, Condition.ANY, Mutation.REMOVE)), 500);
+        var _ = BestEffort.await(store.submit(new Command.Write(cacheId, own, Condition.ANY, Mutation.REMOVE)), 500);
     }
 
     @Override

@@ -111,7 +111,9 @@ class ImplicitCommitTest extends BankFixture {
             session.find(Note.class, 1L).text = "undone";
             session.flush();
         });
-        assertThat(other.getCache().contains(Account.class, 2L)).isTrue();
+        if (commit != Commit.DDL_AFTER_COMMENTS) { // a schema change clears all regions
+            assertThat(other.getCache().contains(Account.class, 2L)).isTrue();
+        }
         assertChangesAreSeen(node);
         assertChangesAreSeen(other);
         assertThat(text(node)).isEqualTo("old");
