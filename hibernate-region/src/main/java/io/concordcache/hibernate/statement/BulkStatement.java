@@ -33,7 +33,11 @@ final class BulkStatement {
         text = textOf(statement, session);
     }
 
-    static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
+    JdbcOperationQuery statement() {
+return statement;
+}
+
+static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
         return SqlText.of(
                 statement.getSqlString(), SqlSyntax.of(session.getJdbcServices().getDialect()));
     }
@@ -113,8 +117,13 @@ final class BulkStatement {
             return statement instanceof JdbcOperationQueryMutation && plan.writes();
         }
         Set<String> targets = targets();
-        return writtenSpaces().stream().map(SqlNames::normalize).allMatch(targets::contains);
-    }
+        return declaredSpaces().stream().map(SqlNames::normalize).allMatch(targets::contains);
+}
+
+/** Returns the query spaces that the application has given a native statement. */
+Set<String> declaredSpaces() {
+return QueryInternals.isNativeMutation(statement) ? writtenSpaces() : Set.of();
+}
 
     /** Returns the normalized names of the tables that the text writes. */
     Set<String> targets() {

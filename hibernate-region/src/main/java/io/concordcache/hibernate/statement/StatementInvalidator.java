@@ -120,12 +120,13 @@ public final class StatementInvalidator implements StatementListener {
     /** The statement's plan replaces the tables that Hibernate names, if it is complete and the observer will show the final SQL. */
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         announce(session, statement);
-        WritePlan plan = planOf(statement.getSqlString());
+        BulkStatement bulk = new BulkStatement(statement, session);
+WritePlan plan = planOf(statement.getSqlString());
         if (plan != null
                 && plan.traits().isEmpty()
-                && new BulkStatement(statement, session).needsOnlyPlan(plan)
+                && bulk.needsOnlyPlan(plan)
                 && ObservedConnections.isObserved(ConnectionObserver.connectionOf(session))) {
-            return lockAtExecution(session, statement, plan.writes());
+            return lockAtExecution(session, bulk, plan.writes());
         }
         return lock(session, statement, () -> {
             if (plan != null) { // it may write more than it declares
@@ -144,12 +145,13 @@ public final class StatementInvalidator implements StatementListener {
 
     /** A wrapper of the connection may run further statements, or none that the observer sees. */
     private Runnable lockAtExecution(
-            SharedSessionContractImplementor session, JdbcOperationQuery statement, boolean writes) {
+            SharedSessionContractImplementor session, BulkStatement bulk, boolean writes) {
+JdbcOperationQuery statement = bulk.statement();
         List<Runnable> releases = new ArrayList<>();
         Runnable stopListening = ExecutionListener.listen((sql, parameters) -> {
             WritePlan plan = planOf(sql);
             if (plan == null || !plan.isEmpty() || !writes) {
-                releases.add(lock(session, statement, () -> lockPlan(session, statement, plan, parameters)));
+                releases.add(lock(session, statement, () -> lockPlan(session, bulk, plan, parameters)));
             }
         });
         return () -> {
@@ -163,11 +165,9 @@ public final class StatementInvalidator implements StatementListener {
 
     private void lockPlan(
             SharedSessionContractImplementor session,
-            JdbcOperationQuery statement,
-            @Nullable WritePlan plan,
-            Parameters parameters) {
-        if (plan == null) {
-            lockTables(session, statement);
+            BulkStatement bulk, @Nullable WritePlan plan, Parameters parameters) {
+if (plan == null) {
+lockTables(session, bulk.statement());
             return;
         }
         SessionLocks locks = TransactionSync.of(session).locks();
@@ -175,7 +175,7 @@ public final class StatementInvalidator implements StatementListener {
         context.database().lateTables().setLateViewListener(lateViews);
         PlanLocker locker = new PlanLocker(context, locks);
         locker.lock(plan, parameters);
-        BulkStatement bulk = new BulkStatement(statement, session);
+lockSpaces(session, bulk.declaredSpaces()); // cached native queries may name unmapped tables, or spell a table differently
         Set<String> targets = bulk.targets();
         targets.forEach(locks.rows()::recordUpdate);
         if (!bulk.isPlainUpdate()) {
