@@ -336,7 +336,7 @@ class CommitWaitsTest {
                 factory,
                 session -> {
                     checkOut(session);
-                    session.createMutationQuery("update Item set name = 'bulk' where id = 2")
+                    session.createMutationQuery("update Item set name = 'bulk' where id between 2 and 2")
                             .executeUpdate();
                 },
                 SQL,

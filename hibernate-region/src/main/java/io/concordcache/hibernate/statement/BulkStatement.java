@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import org.jspecify.annotations.Nullable;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInternals;
 import io.concordcache.hibernate.compat.statement.MutationType;
@@ -27,6 +28,7 @@ import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 final class BulkStatement {
     private final JdbcOperationQuery statement;
     private final SqlText text;
+private @Nullable Set<String> targets;
 
     BulkStatement(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
         this.statement = statement;
@@ -120,6 +122,11 @@ static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImpleme
         return declaredSpaces().stream().map(SqlNames::normalize).allMatch(targets::contains);
 }
 
+/** Returns false if the statement writes a table that it does not declare. */
+boolean reportsItsTargets() {
+return writtenSpaces().stream().map(SqlNames::normalize).toList().containsAll(targets());
+}
+
 /** Returns the query spaces that the application has given a native statement. */
 Set<String> declaredSpaces() {
 return QueryInternals.isNativeMutation(statement) ? writtenSpaces() : Set.of();
@@ -127,14 +134,17 @@ return QueryInternals.isNativeMutation(statement) ? writtenSpaces() : Set.of();
 
     /** Returns the normalized names of the tables that the text writes. */
     Set<String> targets() {
-        return text.isReadable()
-                ? text.union(BulkStatement::targetsOf).stream()
-                        .map(SqlNames::normalize)
-                        .collect(Collectors.toSet())
-                : Set.of();
-    }
+        Set<String> known = targets;
+if (known == null) {
+known = text.isReadable()
+? text.union(BulkStatement::targetsOf).stream().map(SqlNames::normalize).collect(Collectors.toSet())
+: Set.of();
+targets = known;
+}
+return known;
+}
 
-    boolean isPlainUpdate() {
+boolean isPlainUpdate() {
         return text.must(script -> !assignedColumns(script).isEmpty());
     }
 

@@ -125,18 +125,25 @@ WritePlan plan = planOf(statement.getSqlString());
         if (plan != null
                 && plan.traits().isEmpty()
                 && bulk.needsOnlyPlan(plan)
+&& !needsPrecautions(bulk)
                 && ObservedConnections.isObserved(ConnectionObserver.connectionOf(session))) {
             return lockAtExecution(session, bulk, plan.writes());
         }
         return lock(session, statement, () -> {
-            if (plan != null) { // it may write more than it declares
+            if (plan != null && !bulk.reportsItsTargets()) {
                 new PlanLocker(context, TransactionSync.of(session).locks()).lock(plan, new Parameters());
             }
             lockTables(session, statement);
         });
     }
 
-    /** Returns null if the statement is not understood. */
+    /** A plan does not tell which of its locks are only for missing tables, which may turn out to be views. */
+private boolean needsPrecautions(BulkStatement bulk) {
+PossibleViews unknown = context.database().possibleViews();
+return bulk.targets().stream().anyMatch(table -> !unknown.readersOfMissing(table).isEmpty());
+}
+
+/** Returns null if the statement is not understood. */
     private @Nullable WritePlan planOf(String sql) {
         WriteTranslator known = translator.get();
         WritePlan plan = known == null ? null : known.planOf(sql, false);

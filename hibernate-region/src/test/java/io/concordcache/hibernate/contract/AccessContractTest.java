@@ -135,7 +135,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void aNativeStatementEvictsItsQuerySpacesOrEverything() {
+    void aNativeStatementEvictsItsTables() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Author(1, "Ann"));
@@ -148,7 +148,6 @@ class AccessContractTest extends Contract {
         write(session -> session.createNativeMutationQuery("update Book set title = 'not named'")
                 .executeUpdate());
         assertThat(title(1)).isEqualTo("not named");
-        assertStatements(1, () -> read(session -> session.find(Author.class, 1L)));
     }
 
     @Test
