@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.statement;
 
-import org.jspecify.annotations.Nullable;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInternals;
 import io.concordcache.hibernate.compat.statement.MutationType;
@@ -23,12 +22,13 @@ import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
+import org.jspecify.annotations.Nullable;
 
 /** An HQL, criteria or native statement that writes. Tells which tables it may change, and how. */
 final class BulkStatement {
     private final JdbcOperationQuery statement;
     private final SqlText text;
-private @Nullable Set<String> targets;
+    private @Nullable Set<String> targets;
 
     BulkStatement(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
         this.statement = statement;
@@ -36,10 +36,10 @@ private @Nullable Set<String> targets;
     }
 
     JdbcOperationQuery statement() {
-return statement;
-}
+        return statement;
+    }
 
-static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
+    static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImplementor session) {
         return SqlText.of(
                 statement.getSqlString(), SqlSyntax.of(session.getJdbcServices().getDialect()));
     }
@@ -120,31 +120,33 @@ static SqlText textOf(JdbcOperationQuery statement, SharedSessionContractImpleme
         }
         Set<String> targets = targets();
         return declaredSpaces().stream().map(SqlNames::normalize).allMatch(targets::contains);
-}
+    }
 
-/** Returns false if the statement writes a table that it does not declare. */
-boolean reportsItsTargets() {
-return writtenSpaces().stream().map(SqlNames::normalize).toList().containsAll(targets());
-}
+    /** Returns false if the statement writes a table that it does not declare. */
+    boolean reportsItsTargets() {
+        return writtenSpaces().stream().map(SqlNames::normalize).toList().containsAll(targets());
+    }
 
-/** Returns the query spaces that the application has given a native statement. */
-Set<String> declaredSpaces() {
-return QueryInternals.isNativeMutation(statement) ? writtenSpaces() : Set.of();
-}
+    /** Returns the query spaces that the application has given a native statement. */
+    Set<String> declaredSpaces() {
+        return QueryInternals.isNativeMutation(statement) ? writtenSpaces() : Set.of();
+    }
 
     /** Returns the normalized names of the tables that the text writes. */
     Set<String> targets() {
         Set<String> known = targets;
-if (known == null) {
-known = text.isReadable()
-? text.union(BulkStatement::targetsOf).stream().map(SqlNames::normalize).collect(Collectors.toSet())
-: Set.of();
-targets = known;
-}
-return known;
-}
+        if (known == null) {
+            known = text.isReadable()
+                    ? text.union(BulkStatement::targetsOf).stream()
+                            .map(SqlNames::normalize)
+                            .collect(Collectors.toSet())
+                    : Set.of();
+            targets = known;
+        }
+        return known;
+    }
 
-boolean isPlainUpdate() {
+    boolean isPlainUpdate() {
         return text.must(script -> !assignedColumns(script).isEmpty());
     }
 

@@ -121,11 +121,11 @@ public final class StatementInvalidator implements StatementListener {
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         announce(session, statement);
         BulkStatement bulk = new BulkStatement(statement, session);
-WritePlan plan = planOf(statement.getSqlString());
+        WritePlan plan = planOf(statement.getSqlString());
         if (plan != null
                 && plan.traits().isEmpty()
                 && bulk.needsOnlyPlan(plan)
-&& !needsPrecautions(bulk)
+                && !needsPrecautions(bulk)
                 && ObservedConnections.isObserved(ConnectionObserver.connectionOf(session))) {
             return lockAtExecution(session, bulk, plan.writes());
         }
@@ -138,12 +138,13 @@ WritePlan plan = planOf(statement.getSqlString());
     }
 
     /** A plan does not tell which of its locks are only for missing tables, which may turn out to be views. */
-private boolean needsPrecautions(BulkStatement bulk) {
-PossibleViews unknown = context.database().possibleViews();
-return bulk.targets().stream().anyMatch(table -> !unknown.readersOfMissing(table).isEmpty());
-}
+    private boolean needsPrecautions(BulkStatement bulk) {
+        PossibleViews unknown = context.database().possibleViews();
+        return bulk.targets().stream()
+                .anyMatch(table -> !unknown.readersOfMissing(table).isEmpty());
+    }
 
-/** Returns null if the statement is not understood. */
+    /** Returns null if the statement is not understood. */
     private @Nullable WritePlan planOf(String sql) {
         WriteTranslator known = translator.get();
         WritePlan plan = known == null ? null : known.planOf(sql, false);
@@ -151,9 +152,8 @@ return bulk.targets().stream().anyMatch(table -> !unknown.readersOfMissing(table
     }
 
     /** A wrapper of the connection may run further statements, or none that the observer sees. */
-    private Runnable lockAtExecution(
-            SharedSessionContractImplementor session, BulkStatement bulk, boolean writes) {
-JdbcOperationQuery statement = bulk.statement();
+    private Runnable lockAtExecution(SharedSessionContractImplementor session, BulkStatement bulk, boolean writes) {
+        JdbcOperationQuery statement = bulk.statement();
         List<Runnable> releases = new ArrayList<>();
         Runnable stopListening = ExecutionListener.listen((sql, parameters) -> {
             WritePlan plan = planOf(sql);
@@ -172,9 +172,11 @@ JdbcOperationQuery statement = bulk.statement();
 
     private void lockPlan(
             SharedSessionContractImplementor session,
-            BulkStatement bulk, @Nullable WritePlan plan, Parameters parameters) {
-if (plan == null) {
-lockTables(session, bulk.statement());
+            BulkStatement bulk,
+            @Nullable WritePlan plan,
+            Parameters parameters) {
+        if (plan == null) {
+            lockTables(session, bulk.statement());
             return;
         }
         SessionLocks locks = TransactionSync.of(session).locks();
@@ -182,7 +184,9 @@ lockTables(session, bulk.statement());
         context.database().lateTables().setLateViewListener(lateViews);
         PlanLocker locker = new PlanLocker(context, locks);
         locker.lock(plan, parameters);
-lockSpaces(session, bulk.declaredSpaces()); // cached native queries may name unmapped tables, or spell a table differently
+        lockSpaces(
+                session,
+                bulk.declaredSpaces()); // cached native queries may name unmapped tables, or spell a table differently
         Set<String> targets = bulk.targets();
         targets.forEach(locks.rows()::recordUpdate);
         if (!bulk.isPlainUpdate()) {

@@ -10,7 +10,7 @@ import org.hibernate.annotations.NaturalIdCache;
 /**
  * The generated SQL of one transaction. Its text depends on the rows, so only seeds are drawn ahead.
  *
- * @param addsKeys false if a new key could repeat that of another table in a hierarchy, which Hibernate cannot load
+ * @param addsKeys false if a new key could give one entity two classes of a hierarchy
  */
 record JdbcWrites(Route route, List<Write> writes, boolean addsKeys) {
     private static final int PER_ROUND = 30;
@@ -74,7 +74,7 @@ record JdbcWrites(Route route, List<Write> writes, boolean addsKeys) {
                 drawn.commits(),
                 steps,
                 null,
-                new JdbcWrites(route, writes, model != Model.TABLE_PER_CLASS));
+                new JdbcWrites(route, writes, model != Model.TABLE_PER_CLASS && model != Model.JOINED));
     }
 
     private static List<Step> readAll(Model model, Random random) {

@@ -36,12 +36,13 @@ class ClearRemediesTest extends RemedyFixture {
         deploy(Product.class);
         assertAdvised(
                 entity(),
-                readAfterCommit(session -> session.createMutationQuery("update Parent set amount = 0 where id < 2").executeUpdate()));
-assertCured(entity(), readAfter(() -> edit(Product.class)));
-}
+                readAfterCommit(session -> session.createMutationQuery("update Parent set amount = 0 where id < 2")
+                        .executeUpdate()));
+        assertCured(entity(), readAfter(() -> edit(Product.class)));
+    }
 
-@Test
-@Follows(MissReason.CLEARED_BULK_STATEMENT)
+    @Test
+    @Follows(MissReason.CLEARED_BULK_STATEMENT)
     void declareTheTablesOfANativeStatement() {
         deploy(Product.class);
         sql("create table audit(id int)");

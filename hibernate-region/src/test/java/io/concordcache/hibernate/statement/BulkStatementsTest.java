@@ -1,17 +1,17 @@
 package io.concordcache.hibernate.statement;
 
-import java.util.function.Supplier;
-import java.time.Duration;
-import io.concordcache.hibernate.Databases;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Named.named;
 
+import io.concordcache.hibernate.Databases;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SharedSessionContract;
@@ -140,24 +140,34 @@ class BulkStatementsTest extends TicketFixture {
     }
 
     @Test
-void aDeclaredSpaceKeepsItsSpelling() {
-Supplier<Object> views = () -> reader.fromSession(session -> session.createNativeQuery("select views from Ticket where id = 1", Integer.class).addSynchronizedQuerySpace("TICKET").setCacheable(true).getSingleResult());
-await().pollDelay(Duration.ZERO).until(() -> Databases.selects(reader, views::get) == 0);
+    void aDeclaredSpaceKeepsItsSpelling() {
+        Supplier<Object> views = () -> reader.fromSession(
+                session -> session.createNativeQuery("select views from Ticket where id = 1", Integer.class)
+                        .addSynchronizedQuerySpace("TICKET")
+                        .setCacheable(true)
+                        .getSingleResult());
+        await().pollDelay(Duration.ZERO).until(() -> Databases.selects(reader, views::get) == 0);
 
-writer.inStatelessTransaction(session -> sql(session, INCREMENT).addSynchronizedQuerySpace("TICKET").setParameter("id", 1L).executeUpdate());
+        writer.inStatelessTransaction(session -> sql(session, INCREMENT)
+                .addSynchronizedQuerySpace("TICKET")
+                .setParameter("id", 1L)
+                .executeUpdate());
 
-assertThat(views.get()).isEqualTo(1);
-}
+        assertThat(views.get()).isEqualTo(1);
+    }
 
-@Test
-void aTableThatIsNotDeclaredIsInvalidatedToo() {
-writer.inTransaction(session -> sql(session, INCREMENT).addSynchronizedQuerySpace("none").setParameter("id", 1L).executeUpdate());
+    @Test
+    void aTableThatIsNotDeclaredIsInvalidatedToo() {
+        writer.inTransaction(session -> sql(session, INCREMENT)
+                .addSynchronizedQuerySpace("none")
+                .setParameter("id", 1L)
+                .executeUpdate());
 
-assertNoNodeIsStale();
-}
+        assertNoNodeIsStale();
+    }
 
-@Test
-void anUnobservedConnectionInvalidatesTheRole() throws SQLException {
+    @Test
+    void anUnobservedConnectionInvalidatesTheRole() throws SQLException {
         try (Connection connection = DriverManager.getConnection(url);
                 Session session = writer.withOptions().connection(connection).openSession()) {
             session.beginTransaction();
