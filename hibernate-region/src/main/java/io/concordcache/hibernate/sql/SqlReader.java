@@ -125,7 +125,7 @@ public final class SqlReader {
             scan(statement, reader, writes::add);
         } else if (statement.isAny(0, DDL) || statement.is(0, "grant") || statement.is(0, "revoke")) {
             addDefinition(statement, 0);
-            scan(statement.slice(statement.find(0, List.of("as")), statement.size()), reader, writes::add);
+            scan(statement.slice(statement.find(0, List.of("as", "select")), statement.size()), reader, writes::add);
         } else if (addsBulkWrite(statement, 0)) {
             scan(statement, reader, writes::add);
         } else if (!addsTransactionControl(statement) && !statement.isAny(0, NO_EFFECT)) {
@@ -229,6 +229,9 @@ public final class SqlReader {
             if (!isTemporary) {
                 droppedTables.add(TableReference.at(code, name).table());
             }
+        } else if (isTable && creates && kind == verb + 1 && !code.containsAny(List.of("execute"))) {
+            traits.add(SqlTrait.CHANGES_SCHEMA);
+            writes.add(TableReference.at(code, name).anyRows(Type.CREATE));
         } else {
             traits.add(SqlTrait.CHANGES_SCHEMA);
             isOpaque |= !creates || !code.is(code.is(kind, "unique") ? kind + 1 : kind, "index");

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record SqlWrite(
         String schema, String table, Type type, @Nullable Set<String> columns, List<Rows> before, List<Rows> after) {
-    /** The events for which a trigger can fire. */
+    /** What happens to the rows. */
     public enum Type {
         INSERT,
         UPDATE,
         DELETE,
-        TRUNCATE
+        TRUNCATE,
+        /** A new table may hide another of its name. */
+        CREATE
     }
 
     /** The rows in which each of these columns has one of its values. */

@@ -126,7 +126,7 @@ final class WriteEffects {
         if (code.traits().contains(SqlTrait.CHANGES_SCHEMA)) {
             traits.add(SqlTrait.CHANGES_SCHEMA);
         }
-        code.writes().forEach(write -> push(write, isReported));
+        code.writes().forEach(write -> push(write, isReported && write.type() != Type.CREATE));
         WriteCatalog catalog = database.catalog;
         for (String name : code.functions()) {
             if (catalog != null) {
@@ -183,7 +183,7 @@ final class WriteEffects {
         }
         WriteCatalog.Relation relation = catalog.relation(write.schema(), write.table());
         if (relation == null) {
-            if (!step.isReported) {
+            if (!step.isReported && write.type() != Type.CREATE) {
                 unknownTables.add(write.table());
             }
         } else {
@@ -221,7 +221,7 @@ final class WriteEffects {
         return switch (write.type()) {
             case INSERT -> MutationType.INSERT;
             case UPDATE -> MutationType.UPDATE;
-            case DELETE, TRUNCATE -> MutationType.DELETE;
+            case DELETE, TRUNCATE, CREATE -> MutationType.DELETE;
         };
     }
 

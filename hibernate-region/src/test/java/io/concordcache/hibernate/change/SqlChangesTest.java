@@ -185,11 +185,11 @@ class SqlChangesTest extends ChangeFixture {
             session.doWork(connection -> execute(connection, "update Product set name = 'dirty' where id = 1"));
             assertThat(productsOf(1).work().apply(session)).hasToString("[dirty]");
             assertThat(names().work().apply(session)).hasToString("[dirty, rice, saw]");
-            product(1).caches("tea");
+            product(1).bypassesTheCache("tea");
             session.getTransaction().rollback();
         }
         names().caches("[tea, rice, saw]");
-        product(1).stillHits("tea");
+        product(1).caches("tea");
         app.inTransaction(session -> session.find(Shop.Product.class, 2L));
         product(2).stillHits("rice");
     }

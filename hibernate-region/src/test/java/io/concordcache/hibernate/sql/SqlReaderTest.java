@@ -42,6 +42,8 @@ class SqlReaderTest {
             POSTGRESQL => commit and chain => MAY_COMMIT BEGINS
             POSTGRESQL => savepoint s; rollback to s; set local x = 1 => ~~
             POSTGRESQL => alter table t add foreign key (a) references u on delete cascade => opaque CHANGES_SCHEMA
+            POSTGRESQL => create table t (a int references u on delete cascade) => CREATE t {} CHANGES_SCHEMA
+            MYSQL => create or replace table t (a int) => opaque MAY_COMMIT CHANGES_SCHEMA
             POSTGRESQL => create unique index i on t (a) => CHANGES_SCHEMA
             POSTGRESQL => create function f() returns int begin atomic select 1; end => opaque MAY_COMMIT CHANGES_SCHEMA
             MYSQL => update t set a = 1 where id = 1 /*! or 1 */ => UPDATE t [a] {} {a=1}
