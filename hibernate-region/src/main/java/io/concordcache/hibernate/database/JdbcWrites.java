@@ -88,7 +88,7 @@ final class JdbcWrites {
                     sql,
                     List.of(),
                     row -> found.addTrigger(
-                            new Catalog.TableName(catalog, row.getString(1), row.getString(2)),
+                            new WriteCatalogBuilder.Table(catalog, row.getString(1), row.getString(2)),
                             row.getMetaData().getColumnCount() > 2 ? row.getString(3) : ANY_EVENT,
                             null));
             return true;

@@ -81,7 +81,7 @@ final class MysqlWrites {
                 TRIGGERS,
                 name,
                 row -> found.addTrigger(
-                        new Catalog.TableName(database, null, row.getString(1)),
+                        new WriteCatalogBuilder.Table(database, null, row.getString(1)),
                         row.getString(2),
                         source(row.getString(3))));
         Connections.forEachRow(connection, ROUTINES, name, row -> {

@@ -60,7 +60,8 @@ final class PostgresqlWrites {
                 case "path" -> found.addOwnSchema(schema);
                 case "routine" -> found.addRoutine(name, row.getString(5));
                 case "trigger" ->
-                    found.addTrigger(new Catalog.TableName(null, schema, name), row.getString(4), row.getString(5));
+                    found.addTrigger(
+                            new WriteCatalogBuilder.Table(null, schema, name), row.getString(4), row.getString(5));
                 case "source" -> found.addSource(name, mappedName.apply(row.getString(4)));
                 default -> found.addRelatives(name, mappedName.apply(row.getString(4)));
             }

@@ -100,8 +100,8 @@ final class SchemaReader {
         }
         namespaces.addAll(schemasOfViews);
         WriteCatalogBuilder found = catalog.writes(namespaces);
-        for (Catalog.TableName table : found.tablesWithTriggers()) {
-            readCascadesInto(table);
+        for (WriteCatalogBuilder.Table table : found.tablesWithTriggers()) {
+            readCascadesInto(new Catalog.TableName(table.catalog(), table.schema(), table.name()));
         }
         return found.build().withCascades(Set.copyOf(cascades));
     }

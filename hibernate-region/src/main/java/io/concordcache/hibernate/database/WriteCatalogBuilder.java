@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link WriteCatalog} from names and sources as the database stores them. Serves one reading. */
 final class WriteCatalogBuilder {
+    /** A name as the database stores it. */
+    record Table(@Nullable String catalog, @Nullable String schema, String name) {}
+
     private final SqlSyntax syntax;
     private final DatabaseSettings.Handling hiddenTriggers;
     private final Map<String, Relation> relations = new HashMap<>();
     private final Map<String, Set<SqlSummary>> routines = new HashMap<>();
     private final Set<String> schemas = new HashSet<>();
     private final Set<String> ownSchemas = new HashSet<>();
-    private final Set<Catalog.TableName> triggered = new HashSet<>();
+    private final Set<Table> triggered = new HashSet<>();
     private final Map<String, SqlSummary> bodies = new HashMap<>();
 
     WriteCatalogBuilder(SqlSyntax syntax, DatabaseSettings.Handling hiddenTriggers) {
@@ -90,7 +93,7 @@ final class WriteCatalogBuilder {
      * @param events names each that fires it, in upper case
      * @param source null if it is hidden, or is not SQL
      */
-    void addTrigger(Catalog.TableName table, String events, @Nullable String source) {
+    void addTrigger(Table table, String events, @Nullable String source) {
         if (source == null && hiddenTriggers != DatabaseSettings.Handling.RESPECT) {
             return;
         }
@@ -130,7 +133,7 @@ final class WriteCatalogBuilder {
                 .collect(Collectors.toSet());
     }
 
-    Set<Catalog.TableName> tablesWithTriggers() {
+    Set<Table> tablesWithTriggers() {
         return triggered;
     }
 
