@@ -93,7 +93,7 @@ class DataSourceBeansTest {
                     shop.assertSeesJdbcWrites();
                     shop.transactions.setReadOnly(true);
                     Object ofReplica =
-                            shop.read(entities -> entities.createQuery("select price from Product where id = 1")
+                            shop.read(entities -> entities.createQuery("select price from Article where id = 1")
                                     .getSingleResult());
                     assertThat(ofReplica).isEqualTo(10);
                 });

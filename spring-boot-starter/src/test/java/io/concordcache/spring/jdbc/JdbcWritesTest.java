@@ -43,7 +43,7 @@ class JdbcWritesTest {
     private static final Function<EntityManager, Object> TAGS =
             entities -> Set.copyOf(entities.find(Product.class, 1L).tags);
     private static final Function<EntityManager, Object> COUNT =
-            entities -> entities.createQuery("select count(*) from Product", Long.class)
+            entities -> entities.createQuery("select count(*) from Article", Long.class)
                     .setHint("org.hibernate.cacheable", true)
                     .getSingleResult();
 
