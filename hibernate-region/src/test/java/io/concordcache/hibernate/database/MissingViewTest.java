@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.database.ViewEntities.Bargain;
@@ -13,7 +14,11 @@ import io.concordcache.hibernate.database.ViewEntities.Offer;
 import io.concordcache.hibernate.database.ViewEntities.UncachedBook;
 import io.concordcache.hibernate.database.ViewEntities.Valuation;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
+import io.concordcache.hibernate.registry.InstanceRegistry;
 import io.concordcache.hibernate.stress.Database;
+import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.Map;
 import java.util.UUID;
@@ -49,6 +54,41 @@ class MissingViewTest extends LibraryFixture {
         return Map.of("hibernate.cache.concord.store", cut, "hibernate.cache.use_query_cache", "false");
     }
 
+    /** Otherwise the writer would learn of the view from the reader, and need no precaution. */
+    private CacheStore withoutRegistry() {
+        return new ForwardingStore(store) {
+            @Override
+            public CacheInfo cache(String name) {
+                if (name.endsWith(InstanceRegistry.REGION)) {
+                    throw new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "no role");
+                }
+                return super.cache(name);
+            }
+        };
+    }
+
+    @Test
+    void aViewThatAnotherNodeHasFoundNeedsTheStore() {
+        OutageStore cut = new OutageStore(store);
+        openBoth(withoutQueries(cut), UncachedBook.class, Bargain.class);
+        sql(BARGAIN);
+        assertCaches(PRICE, 1);
+
+        cut.startOutage();
+
+        assertThatThrownBy(() -> write(session -> session.remove(session.find(UncachedBook.class, 1L))))
+                .hasStackTraceContaining("did not acknowledge");
+    }
+
+    @Test
+    void aNodeThatMayNotUseTheRegistryWarnsAndHasHits() {
+        sql(BARGAIN);
+        open(Map.of("hibernate.cache.concord.store", withoutRegistry()), UncachedBook.class, Bargain.class);
+
+        assertCaches(PRICE, 1);
+        assertThat(logged(InstanceRegistry.REGION)).hasSize(1);
+    }
+
     enum Writer {
         STATEFUL,
         STATELESS,
@@ -58,7 +98,7 @@ class MissingViewTest extends LibraryFixture {
     @ParameterizedTest
     @EnumSource
     void aPrecautionDoesNotFailACommitAndFollowsTheOutage(Writer kind) {
-        OutageStore cut = new OutageStore(store);
+        OutageStore cut = new OutageStore(withoutRegistry());
         openBoth(withoutQueries(cut), UncachedBook.class, Bargain.class);
         sql(BARGAIN);
         assertCaches(PRICE, 1);
