@@ -29,6 +29,14 @@
         <artifactId>annotations</artifactId>
         <version>23.0.0</version>
       </dependency>
+      <!-- the Kotlin of the oldest Spring Boot cannot target Java 25 -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-bom</artifactId>
+        <version>${spring-boot.kotlin.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -144,14 +152,11 @@
                   <sourceDirs>
                     <sourceDir>src/test/kotlin</sourceDir>
                   </sourceDirs>
-                  <!-- what the Kotlin of the oldest Spring Boot can run -->
-                  <languageVersion>2.0</languageVersion>
-                  <apiVersion>1.9</apiVersion>
+                  <!-- what the Kotlin of the newest Spring Boot can run -->
+                  <languageVersion>2.4</languageVersion>
+                  <apiVersion>2.4</apiVersion>
                   <jvmTarget>${maven.compiler.release}</jvmTarget>
                   <javaParameters>true</javaParameters>
-                  <args>
-                    <arg>-Xsuppress-version-warnings</arg>
-                  </args>
                 </configuration>
               </execution>
             </executions>
