@@ -44,6 +44,8 @@ class ThreeInstancesTest {
         static Instance start(Path jar, Path errors, String... properties) throws IOException {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "--sun-misc-unsafe-memory-access=allow",
+                    "--enable-native-access=ALL-UNNAMED",
                     "-jar",
                     jar.toString(),
                     "--serve"));
