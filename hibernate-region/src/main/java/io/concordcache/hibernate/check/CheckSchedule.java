@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 final class CheckSchedule {
     static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
     static final long PING_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long BUSY_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
     static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
     static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -23,11 +24,13 @@ final class CheckSchedule {
 
     private volatile long usedAt;
     private volatile long answeredAt;
+    private volatile long askedAt;
     private volatile long compareAt;
 
     CheckSchedule(long now) {
         usedAt = now;
         answeredAt = now - ANSWER_NANOS;
+        askedAt = now;
         compareAt = now;
     }
 
@@ -42,8 +45,17 @@ final class CheckSchedule {
         }
     }
 
+    /** Records that the server has told its start. */
     void onAnswer(long now) {
-        if (now - answeredAt > PRECISION_NANOS) {
+        askedAt = now;
+        if (now - answeredAt > 0) {
+            answeredAt = now;
+        }
+    }
+
+    /** Prolongs the hits, but does not resume them, because a driver or proxy may have moved the connection to another server during the silence. */
+    void onStatement(long now) {
+        if (now - answeredAt > PRECISION_NANOS && hasRecentAnswer(now)) {
             answeredAt = now;
         }
     }
@@ -63,6 +75,6 @@ final class CheckSchedule {
         if (now - compareAt >= 0) {
             return Step.COMPARE;
         }
-        return now - answeredAt >= PING_NANOS ? Step.PING : Step.NONE;
+        return now - answeredAt >= PING_NANOS || now - askedAt >= BUSY_PING_NANOS ? Step.PING : Step.NONE;
     }
 }

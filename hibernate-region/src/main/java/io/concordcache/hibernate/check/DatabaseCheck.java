@@ -176,7 +176,7 @@ public final class DatabaseCheck implements AutoCloseable {
             if (isPolled) {
                 long now = onUse();
                 if (isPrimary) {
-                    schedule.onAnswer(now);
+                    schedule.onStatement(now);
                 }
             }
         }
@@ -318,9 +318,11 @@ public final class DatabaseCheck implements AutoCloseable {
             compare(round, baseline.reader());
         } else if (step == CheckSchedule.Step.PING) {
             FingerprintReader reader = Objects.requireNonNull(baseline.reader());
-            long began = LeaseClock.nanos();
-            borrow(connection -> primaries.onPrimary(reader.primary(connection)));
-            schedule.onAnswer(began);
+            borrow(connection -> {
+                long began = LeaseClock.nanos();
+                primaries.onPrimary(reader.primary(connection));
+                schedule.onAnswer(began);
+            });
         }
         if (round.contains(Demand.CLEAR)) {
             cache.clear(cache.regions());

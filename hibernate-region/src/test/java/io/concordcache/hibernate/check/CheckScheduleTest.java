@@ -11,13 +11,14 @@ class CheckScheduleTest {
     private final CheckSchedule schedule = new CheckSchedule(0);
 
     @Test
-    void anIdlePoolIsAskedEachSecondAndABusyOneOnlyCompared() {
+    void anIdlePoolIsAskedEachSecondAndABusyOneEveryOther() {
         schedule.onComparison(0, 0);
         schedule.onAnswer(0);
         assertThat(schedule.due(SECOND - 1)).isEqualTo(Step.NONE);
         assertThat(schedule.due(SECOND)).isEqualTo(Step.PING);
-        schedule.onAnswer(4 * SECOND);
-        assertThat(schedule.due(4 * SECOND)).isEqualTo(Step.NONE);
+        schedule.onStatement(2 * SECOND - 1);
+        assertThat(schedule.due(2 * SECOND - 1)).isEqualTo(Step.NONE);
+        assertThat(schedule.due(2 * SECOND)).isEqualTo(Step.PING);
         assertThat(schedule.due(5 * SECOND)).isEqualTo(Step.COMPARE);
     }
 
@@ -27,6 +28,15 @@ class CheckScheduleTest {
         schedule.onAnswer(SECOND);
         assertThat(schedule.hasRecentAnswer(4 * SECOND - 1)).isTrue();
         assertThat(schedule.hasRecentAnswer(4 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aStatementProlongsHitsButDoesNotResumeThem() {
+        schedule.onAnswer(0);
+        schedule.onStatement(2 * SECOND);
+        assertThat(schedule.hasRecentAnswer(4 * SECOND)).isTrue();
+        schedule.onStatement(5 * SECOND);
+        assertThat(schedule.hasRecentAnswer(5 * SECOND)).isFalse();
     }
 
     @Test
