@@ -2,9 +2,12 @@ package io.concordcache.hibernate.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.Named.named;
 
 import io.concordcache.hibernate.CacheReport;
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.VerifiedHits;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.ElementCollection;
@@ -27,7 +30,6 @@ import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.StaleObjectStateException;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.DynamicUpdate;
@@ -237,17 +239,19 @@ abstract class WriteBackContract extends WriteBackFixture {
     @Test
     void aStatelessSessionIsChecked() throws Exception {
         openShop(Map.of());
+        Runnable read = () -> first.inStatelessTransaction(session -> Stateless.get(session, Product.class, 3L));
+        assumeTrue(
+                Databases.selects(first, read) == 0
+                        || !org.hibernate.Version.getVersionString().startsWith("6."),
+                "no stateless hits");
         foreign(RAISE);
         Runnable rename = () -> first.inStatelessTransaction(session -> {
-            Product product = session.get(Product.class, 3L);
+            Product product = Stateless.get(session, Product.class, 3L);
             product.name = "mate";
             session.update(product);
         });
-        try {
-            rename.run(); // Hibernate 6.6 gives stateless sessions no hits by default
-        } catch (StaleObjectStateException | OptimisticLockException _) {
-            rename.run();
-        }
+        assertThatThrownBy(rename::run).hasMessageContaining("another program has changed its row (price)");
+        rename.run();
         assertThat(select("select concat(name, price) from Product where id = 3"))
                 .isEqualTo("mate12");
     }
@@ -328,7 +332,7 @@ abstract class WriteBackContract extends WriteBackFixture {
 
     @Test
     void aWritingRequestRunsNoMoreStatementsThanWithoutACache() throws Exception {
-        openShop(Map.of());
+        openShop(Map.of("hibernate.jdbc.batch_size", "1"));
         Consumer<Session> joined = session -> {
             Product product = product(session, 1);
             product.price++;
