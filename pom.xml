@@ -728,9 +728,9 @@
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <!-- Off: a pattern switch is linked at run time, which delays the start; the fix for mixed mutability needs
-                         Guava; and System.console() can return null again in Java 25. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.persistence.PersistenceContext,jakarta.persistence.PersistenceUnit,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</arg>
+                    <!-- Off: a type pattern may bind a nullable result; a pattern switch is linked at run time, which delays the start;
+                         the fix for mixed mutability needs Guava; and System.console() can return null again in Java 25. -->
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:BadInstanceof:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.persistence.PersistenceContext,jakarta.persistence.PersistenceUnit,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives what the application does with a connection to a checked database. No method throws. */
 public interface CheckedConnection {
-    /** @param parameters returns the value at a position that counts from 1, or null if it is unknown */
+    /** Precedes a statement. The function returns the value at a position that counts from 1, or null if it is unknown. */
     void beforeStatement(String sql, IntFunction<@Nullable Object> parameters);
 
     void beforeSetSchema(String schema);

@@ -148,7 +148,7 @@ final class ConnectionTransaction {
 
     /** Rolls the transaction back if its changes cannot be locked. */
     void mayCommit(DriverCall call) throws SQLException {
-        var unused = whileLocked(lockOrRollBack(), call, null);
+        var _ = whileLocked(lockOrRollBack(), call, null);
     }
 
     private HeldLocks lockOrRollBack() throws SQLException {
@@ -182,7 +182,7 @@ final class ConnectionTransaction {
             } catch (SQLTransactionRollbackException rolledBack) {
                 end();
             }
-            var unused = locks == null ? call.run() : whileLocked(locks, call, null);
+            var _ = locks == null ? call.run() : whileLocked(locks, call, null);
         } finally {
             end();
             isModeSetBySql = false;
@@ -209,7 +209,7 @@ final class ConnectionTransaction {
 
     /** Locks everything until the connection closes, and until its JTA transaction ends. */
     void escape(WriteSet everything) throws SQLException {
-        var unused = joinJta(everything);
+        var _ = joinJta(everything);
         lasting.add(HeldLocks.acquire(everything, false));
         hasEscaped = true;
     }

@@ -73,7 +73,7 @@ final class JtaWrites implements Synchronization {
 
     /** A transaction that is marked for rollback accepts no synchronization, but its sessions can still read its changes. */
     private void pollUntilEnd(Subscriber subscriber) {
-        var unused = subscriber
+        var _ = subscriber
                 .store()
                 .runLater(
                         () -> {

@@ -76,7 +76,7 @@ final class StartupRegions implements AutoCloseable {
             Thread thread = DaemonThreads.named("concord-hibernate-open").newThread(() -> connect(given));
             thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
             thread.start();
-            var unused = connection.get(OPEN_SECONDS, TimeUnit.SECONDS);
+            var _ = connection.get(OPEN_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {

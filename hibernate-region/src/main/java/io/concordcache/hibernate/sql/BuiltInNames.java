@@ -18,7 +18,7 @@ public final class BuiltInNames {
 
     private BuiltInNames() {}
 
-    /** @param name in lower case */
+    /** Returns whether this name, in lower case, is built in. */
     public static boolean contains(String name) {
         return NAMES.contains(name)
                 || name.startsWith("pg_")

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.sql;
 
-import io.concordcache.hibernate.sql.SqlWrite.Type;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -231,7 +230,7 @@ public final class SqlReader {
             }
         } else if (isTable && creates && kind == verb + 1 && !code.containsAny(List.of("execute"))) {
             traits.add(SqlTrait.CHANGES_SCHEMA);
-            writes.add(TableReference.at(code, name).anyRows(Type.CREATE));
+            writes.add(TableReference.at(code, name).anyRows(SqlWrite.Type.CREATE));
         } else {
             traits.add(SqlTrait.CHANGES_SCHEMA);
             isOpaque |= !creates || !code.is(code.is(kind, "unique") ? kind + 1 : kind, "index");
@@ -246,17 +245,17 @@ public final class SqlReader {
             if (tables == null || list.containsAny(List.of("cascade"))) {
                 isOpaque = true;
             } else {
-                tables.forEach(table -> writes.add(table.anyRows(Type.TRUNCATE)));
+                tables.forEach(table -> writes.add(table.anyRows(SqlWrite.Type.TRUNCATE)));
             }
             addImplicitCommit();
         } else if (code.is(verb, "refresh") && code.is(verb + 1, "materialized") && code.isName(verb + 3)) {
             int name = code.is(verb + 3, "concurrently") && code.isName(verb + 4) ? verb + 4 : verb + 3;
-            writes.add(TableReference.at(code, name).anyRows(Type.UPDATE));
+            writes.add(TableReference.at(code, name).anyRows(SqlWrite.Type.UPDATE));
         } else if (code.is(verb, "copy") && syntax == SqlSyntax.POSTGRESQL) {
             int name = code.is(verb + 1, "binary") ? verb + 2 : verb + 1;
             int end = code.endOfName(name);
             if (end > name && code.is(code.is(end, '(') ? code.skip(end) : end, "from")) {
-                writes.add(TableReference.at(code, name).anyRows(Type.INSERT));
+                writes.add(TableReference.at(code, name).anyRows(SqlWrite.Type.INSERT));
             }
         } else {
             return false;

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.sql;
 
 import io.concordcache.hibernate.sql.SqlWrite.Rows;
-import io.concordcache.hibernate.sql.SqlWrite.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +68,7 @@ final class WriteReader {
 
     private List<SqlWrite> insert(TableReference table, SqlTokens rest) {
         List<Rows> rows = listedRows(rest.slice(rest.is(0, "as") ? 2 : 0, rest.size()));
-        SqlWrite insert = new SqlWrite(table.schema(), table.table(), Type.INSERT, null, List.of(), rows);
+        SqlWrite insert = new SqlWrite(table.schema(), table.table(), SqlWrite.Type.INSERT, null, List.of(), rows);
         int update = rest.find(0, List.of("update"));
         while (update < rest.size() && !WriteSyntax.isUpsertClause(rest, update)) {
             update = rest.find(update + 1, List.of("update"));
@@ -79,7 +78,7 @@ final class WriteReader {
         }
         // SQLite allows several such clauses.
         if (rest.find(update + 1, List.of("update")) < rest.size()) {
-            return List.of(insert, table.anyRows(Type.UPDATE));
+            return List.of(insert, table.anyRows(SqlWrite.Type.UPDATE));
         }
         int conflict = rest.find(0, List.of("conflict"));
         List<String> key = rest.is(conflict - 1, "on") ? names(rest, conflict + 1) : List.of();
@@ -140,9 +139,9 @@ final class WriteReader {
         int key = rest.is(0, '(') ? rest.skip(0) : 0;
         List<String> keyColumns = rest.is(key, "key") ? names(rest, key + 1) : List.of();
         if (rest.find(0, List.of("using")) == rest.size()) { // the upsert of H2
-            return List.of(table.anyRows(Type.INSERT), upsertOfH2(table, rest, keyColumns));
+            return List.of(table.anyRows(SqlWrite.Type.INSERT), upsertOfH2(table, rest, keyColumns));
         }
-        return Stream.of(Type.INSERT, Type.UPDATE, Type.DELETE)
+        return Stream.of(SqlWrite.Type.INSERT, SqlWrite.Type.UPDATE, SqlWrite.Type.DELETE)
                 .filter(type -> rest.find(0, List.of(type.name())) < rest.size())
                 .map(table::anyRows)
                 .toList();
@@ -162,7 +161,7 @@ final class WriteReader {
             }
         }
         List<Rows> rows = List.of(new Rows(known));
-        return new SqlWrite(table.schema(), table.table(), Type.UPDATE, null, rows, rows);
+        return new SqlWrite(table.schema(), table.table(), SqlWrite.Type.UPDATE, null, rows, rows);
     }
 
     private List<SqlWrite> update(SqlTokens rest) {
@@ -181,7 +180,7 @@ final class WriteReader {
             return sources == null
                     ? List.of()
                     : Stream.concat(sources.stream(), tables.stream())
-                            .map(each -> each.anyRows(Type.UPDATE))
+                            .map(each -> each.anyRows(SqlWrite.Type.UPDATE))
                             .toList();
         }
         Assignments assigned = assignments(tail.slice(0, end));
@@ -239,7 +238,7 @@ final class WriteReader {
                     return new Rows(known);
                 })
                 .toList();
-        return new SqlWrite(table.schema(), table.table(), Type.UPDATE, columns, before, after);
+        return new SqlWrite(table.schema(), table.table(), SqlWrite.Type.UPDATE, columns, before, after);
     }
 
     /** Other clauses begin with words that may be columns. They remain, and at worst make the columns unknown. */
@@ -300,15 +299,15 @@ final class WriteReader {
             boolean isAlone = more.size() == 0 || (!meant.isEmpty() && isSingle(more));
             if (meant.isEmpty()
                     && sources.stream().anyMatch(each -> each.table().equals(target.table()))) {
-                writes.add(target.anyRows(Type.DELETE));
+                writes.add(target.anyRows(SqlWrite.Type.DELETE));
                 continue;
             }
             for (TableReference table : meant.isEmpty() ? List.of(target) : meant) {
                 List<Rows> rows = List.of(rowsOf(table, rest, where, isAlone));
                 writes.addAll(
                         table.isPlain() && target.isPlain()
-                                ? List.of(
-                                        new SqlWrite(table.schema(), table.table(), Type.DELETE, null, rows, List.of()))
+                                ? List.of(new SqlWrite(
+                                        table.schema(), table.table(), SqlWrite.Type.DELETE, null, rows, List.of()))
                                 : SqlWrite.ofAnyChange(table.schema(), table.table()));
             }
         }

@@ -5,7 +5,7 @@ import io.concordcache.raft.core.value.Bytes;
 
 /** Receives what a statement changes in the cache. */
 public interface ChangeSink {
-    /** @param key that of an entry, a marker or a query space */
+    /** Adds the key of an entry, a marker or a query space. */
     void addKey(RoleHandle role, Bytes key);
 
     void addRole(RoleHandle role);

@@ -78,7 +78,7 @@ public final class ConnectionLock {
     private void send(BooleanSupplier givesUp) {
         LockId sent = Objects.requireNonNullElseGet(id, store::newLockId);
         try {
-            var unused = request.acquire(store, sent, givesUp, role -> {});
+            var _ = request.acquire(store, sent, givesUp, role -> {});
             id = sent;
         } catch (StoreException e) {
             if (id == null && !(e instanceof StoreUnavailableException)) {
@@ -97,7 +97,7 @@ public final class ConnectionLock {
         LockId next = store.newLockId();
         boolean isHeld = false;
         try {
-            var unused = request.acquire(store, next, () -> false, role -> {});
+            var _ = request.acquire(store, next, () -> false, role -> {});
             isHeld = true;
         } catch (StoreException | CacheException e) {
             store.locks().abandon(next);
@@ -144,7 +144,7 @@ public final class ConnectionLock {
         }
     }
 
-    /** @param isOutcomeUnknown whether the database may still commit the changes */
+    /** Ends the lock. The outcome is unknown if the database may still commit the changes. */
     public void release(boolean isOutcomeUnknown) {
         synchronized (this) {
             if (isReleased) {

@@ -19,7 +19,7 @@ public final class UncommittedChanges {
     /** Each has a test of whether a driver's connection may be in that transaction. */
     private final Map<ConnectionChanges, Predicate<Connection>> open = new ConcurrentHashMap<>();
 
-    /** @param connection that of the transaction, or null if it may have several */
+    /** The connection is that of the transaction, or null if it may have several. */
     @SuppressWarnings("ReferenceEquality") // one connection
     public void add(ConnectionChanges changes, @Nullable Connection connection) {
         Connection driver = connection == null ? null : DriverConnections.of(connection);
@@ -30,7 +30,7 @@ public final class UncommittedChanges {
         open.remove(changes);
     }
 
-    /** @param key that of an entry or a query space */
+    /** Returns whether an open transaction has changed this entry or query space. */
     public boolean cover(RoleHandle role, Bytes key) {
         return !open.isEmpty() && open.keySet().stream().anyMatch(each -> each.covers(role, key));
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowReaders {
     private RowReaders() {}
 
-    /** @param table null if nothing maps it */
+    /** Returns whether the write can affect the reader. The table is null if nothing maps it. */
     public static boolean affects(
             RegionContext context, TableChange change, @Nullable WatchedTable table, Dependency dependency) {
         if (isEntityRow(dependency)) {

@@ -11,7 +11,6 @@ import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.sql.SqlValue;
 import io.concordcache.hibernate.sql.SqlWrite;
 import io.concordcache.hibernate.sql.SqlWrite.Rows;
-import io.concordcache.hibernate.sql.SqlWrite.Type;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -126,7 +125,7 @@ final class WriteEffects {
         if (code.traits().contains(SqlTrait.CHANGES_SCHEMA)) {
             traits.add(SqlTrait.CHANGES_SCHEMA);
         }
-        code.writes().forEach(write -> push(write, isReported && write.type() != Type.CREATE));
+        code.writes().forEach(write -> push(write, isReported && write.type() != SqlWrite.Type.CREATE));
         WriteCatalog catalog = database.catalog;
         for (String name : code.functions()) {
             if (catalog != null) {
@@ -183,7 +182,7 @@ final class WriteEffects {
         }
         WriteCatalog.Relation relation = catalog.relation(write.schema(), write.table());
         if (relation == null) {
-            if (!step.isReported && write.type() != Type.CREATE) {
+            if (!step.isReported && write.type() != SqlWrite.Type.CREATE) {
                 unknownTables.add(write.table());
             }
         } else {
@@ -213,7 +212,7 @@ final class WriteEffects {
     private boolean mayCause(SqlWrite write, Cascade rule) {
         WriteCatalog.Relation relation =
                 Objects.requireNonNull(database.catalog).relation(write.schema(), write.table());
-        boolean hasTriggers = relation != null && relation.triggers().containsKey(Type.UPDATE);
+        boolean hasTriggers = relation != null && relation.triggers().containsKey(SqlWrite.Type.UPDATE);
         return rule.isCausedBy(new TableChange(write.table(), typeOf(write), hasTriggers ? null : write.columns()));
     }
 
@@ -240,7 +239,8 @@ final class WriteEffects {
                 })
                 .toList();
         return effect.type() == MutationType.DELETE
-                ? new SqlWrite("", effect.table(), Type.DELETE, null, referrers, List.of())
-                : new SqlWrite("", effect.table(), Type.UPDATE, effect.columns(), referrers, List.of(Rows.ANY));
+                ? new SqlWrite("", effect.table(), SqlWrite.Type.DELETE, null, referrers, List.of())
+                : new SqlWrite(
+                        "", effect.table(), SqlWrite.Type.UPDATE, effect.columns(), referrers, List.of(Rows.ANY));
     }
 }

@@ -145,7 +145,7 @@ abstract class ShopFixture {
     }
 
     static boolean isHit(SessionFactory node, Function<Session, Object> read) {
-        return Databases.selects(node, () -> node.inSession(read::apply)) == 0;
+        return Databases.selects(node, () -> node.fromSession(read)) == 0;
     }
 
     /** Asserts that both nodes answer as the database does, at once and when they have hits again. */

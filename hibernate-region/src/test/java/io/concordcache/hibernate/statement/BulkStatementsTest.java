@@ -146,7 +146,11 @@ class BulkStatementsTest extends TicketFixture {
                         .addSynchronizedQuerySpace("TICKET")
                         .setCacheable(true)
                         .getSingleResult());
-        await().pollDelay(Duration.ZERO).until(() -> Databases.selects(reader, views::get) == 0);
+        await().pollDelay(Duration.ZERO)
+                .until(() -> Databases.selects(reader, () -> {
+                            var _ = views.get();
+                        })
+                        == 0);
 
         writer.inStatelessTransaction(session -> sql(session, INCREMENT)
                 .addSynchronizedQuerySpace("TICKET")

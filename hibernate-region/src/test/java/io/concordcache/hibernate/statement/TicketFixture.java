@@ -229,7 +229,7 @@ abstract class TicketFixture {
     List<String> misses() {
         return READS.keySet().stream()
                 .sorted((first, second) -> Boolean.compare(!first.matches("ticket .*"), !second.matches("ticket .*")))
-                .filter(name -> Databases.selects(reader, () -> reader.inSession(READS.get(name)::apply)) > 0)
+                .filter(name -> Databases.selects(reader, () -> reader.fromSession(READS.get(name))) > 0)
                 .toList();
     }
 

@@ -160,7 +160,7 @@ class KeyedWritesTest {
 
     private List<String> misses() {
         return reads.keySet().stream()
-                .filter(name -> Databases.selects(factory, () -> factory.inSession(reads.get(name)::apply)) > 0)
+                .filter(name -> Databases.selects(factory, () -> factory.fromSession(reads.get(name))) > 0)
                 .toList();
     }
 

@@ -11,7 +11,7 @@ public final class StatementAuthor {
 
     private StatementAuthor() {}
 
-    /** @param author a session factory, {@link #CONCORD}, or null for the application */
+    /** Sets the author of this thread's statements: a session factory, {@link #CONCORD}, or null for the application. */
     public static void set(@Nullable Object author) {
         CURRENT.set(author);
     }

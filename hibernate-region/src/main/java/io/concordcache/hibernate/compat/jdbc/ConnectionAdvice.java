@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Surrounds the calls of one connection. Each method that receives a call must run it, or throw. Is called on the connection's thread. */
 public interface ConnectionAdvice {
-    /** @param sql null for a statement that is not prepared */
+    /** Returns the advice of a new statement. The SQL is null unless the statement is prepared. */
     StatementAdvice newStatement(@Nullable String sql) throws SQLException;
 
     /** Surrounds {@code commit} and {@code setAutoCommit(true)}. */

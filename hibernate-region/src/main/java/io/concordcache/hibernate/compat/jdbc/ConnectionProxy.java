@@ -72,7 +72,7 @@ public final class ConnectionProxy implements InvocationHandler {
             }
             case "close" -> advice.close(DriverProxies.call(target, method, arguments));
             case "abort" -> {
-                var unused = DriverProxies.forward(target, method, arguments);
+                var _ = DriverProxies.forward(target, method, arguments);
                 advice.afterAbort();
             }
             default -> {

@@ -53,7 +53,7 @@ public final class ProviderDecorator {
     private static void release(Proxies.Invocation invocation, Object[] arguments, Connection original)
             throws SQLException {
         arguments[arguments.length - 1] = original;
-        var unused = DriverProxies.call(invocation.target(), invocation.method(), arguments)
+        var _ = DriverProxies.call(invocation.target(), invocation.method(), arguments)
                 .run();
     }
 }
