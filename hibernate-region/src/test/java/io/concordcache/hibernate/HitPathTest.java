@@ -243,9 +243,11 @@ class HitPathTest {
     }
 
     @Test
-    void anUpdateIsCachedOnlyIfTheSkippedColumnsAreAsLoaded() {
+    void anUpdateThatSkipsColumnsIsCachedOnlyByTheNextLoad() {
         try (SessionFactory factory = openWith(new Note())) {
             factory.inTransaction(session -> session.find(Note.class, 0L).title = "first");
+            assertThat(factory.getCache().contains(Note.class, 0L)).isFalse();
+            factory.inTransaction(session -> session.find(Note.class, 0L));
             assertThat(factory.getCache().contains(Note.class, 0L)).isTrue();
 
             factory.inTransaction(session -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,9 +29,9 @@ class H2IsolationTest extends IsolationContract {
     }
 
     @Test
-    void doWorkGetsTheDriversOwnConnection() {
+    void doWorkCanUnwrapTheDriversOwnConnection() {
         open(Map.of());
-        node.inTransaction(session ->
-                session.doWork(connection -> assertThat(connection).isInstanceOf(org.h2.jdbc.JdbcConnection.class)));
+        node.inTransaction(session -> session.doWork(connection ->
+                assertThat(connection.unwrap(JdbcConnection.class)).isInstanceOf(JdbcConnection.class)));
     }
 }

@@ -50,15 +50,15 @@ class ImplicitCommitTest extends BankFixture {
         return stores.get(stores.size() - 1);
     }
 
-    String procedure() {
-        return "create alias save_work for '" + Procedures.class.getName() + ".commit'";
+    void createProcedure() {
+        sql("create alias save_work for '" + Procedures.class.getName() + ".commit'");
     }
 
     @Override
     void openWarm(Map<String, ?> extra) {
         stores.clear();
         super.openWarm(extra);
-        sql(procedure());
+        createProcedure();
     }
 
     private static void flushChanges(Session session) {

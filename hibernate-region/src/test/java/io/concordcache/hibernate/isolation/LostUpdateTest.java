@@ -295,9 +295,9 @@ class LostUpdateTest extends WalletFixture {
                 }));
     }
 
-    /** With a name for the database, hits need no answer from the probe. */
+    /** Even with a name for the database, hits need an answer from the probe. */
     @Test
-    void theVariableCountsAsOnUntilItHasBeenRead() {
+    void noUpdateIsLostBeforeTheVariableHasBeenRead() {
         String url = server.createDatabase() + "&sessionVariables=innodb_snapshot_isolation=ON";
         open(
                 url,
@@ -308,8 +308,15 @@ class LostUpdateTest extends WalletFixture {
                         MariaDBDialect.class.getName(),
                         "hibernate.connection.provider_class",
                         new ProbeRefusingConnections(url)));
+        node.inSession(Read.FIND::in);
 
-        assertRefusedAfter(session -> {}, Read.FIND);
+        assertRefused(
+                Read.FIND,
+                () -> node.inTransaction(session -> {
+                    Wallet wallet = Read.FIND.in(session);
+                    deposit();
+                    wallet.balance += 1;
+                }));
     }
 
     @Test

@@ -24,13 +24,14 @@ class MariaDbImplicitCommitTest extends ImplicitCommitTest {
 
     @Override
     String createDatabase() {
-        return server.createDatabase();
+        String database = server.createDatabase();
+        DatabaseServer.execute(database, "create procedure save_work() commit");
+        return database;
     }
 
+    /** It exists before the catalog is read, because a call of an unknown procedure invalidates everything. */
     @Override
-    String procedure() {
-        return "create procedure save_work() commit";
-    }
+    void createProcedure() {}
 
     @ParameterizedTest
     @ValueSource(strings = {"/*!50001 truncate Account */", "/*M!100100 truncate Account */"})

@@ -113,7 +113,7 @@ class PostgresqlFailureTest extends BankFixture {
     }
 
     @Test
-    void afterAFailoverQueriesHealVersionedRowsAndAnEvictionTheRest() throws IOException {
+    void aFailoverRemovesTheLostCommitsFromTheCache() throws IOException {
         String database = createDatabase();
         PGSimpleDataSource source = new PGSimpleDataSource();
         Map<String, Object> settings = LostCommitTest.timeouts(LostCommitTest.SHORT, LostCommitTest.SHORT);
@@ -137,12 +137,8 @@ class PostgresqlFailureTest extends BankFixture {
             assertThat(text(node)).as("beside a replica that is detected").isEqualTo("new");
 
             standby.promote();
-            assertBalance(7);
-            other.inTransaction(BankFixture::queryText);
+            await().untilAsserted(() -> assertBalance(100));
             assertThat(List.of(text(other), text(node))).containsOnly("old");
-
-            other.getCache().evictAllRegions();
-            assertBalance(100);
             node.inTransaction(
                     session -> assertThat(session.find(Currency.class, 0L)).isNull());
             await().until(() -> selects(BankFixture::noteWithTags) == 0);

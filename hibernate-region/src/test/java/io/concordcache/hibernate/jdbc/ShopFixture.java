@@ -15,7 +15,9 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.awaitility.core.ConditionFactory;
-import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -140,6 +141,40 @@ abstract class ShopFixture {
         return answers;
     }
 
+    /** Returns what {@link #view} must return, by plain JDBC. */
+    private List<Object> viewOfDatabase() {
+        List<Object> answers = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (long id = 1; id <= 2; id++) {
+                try (ResultSet row = statement.executeQuery("select name, price from Product where id = " + id)) {
+                    answers.add(row.next() ? row.getString(1) + " " + row.getInt(2) : "none");
+                }
+            }
+            for (long id = 1; id <= 2; id++) {
+                answers.add(
+                        numbers(statement, "select id from Shelf where id = " + id)
+                                        .isEmpty()
+                                ? "none"
+                                : numbers(statement, "select id from Product where shelf_id = " + id + " order by id"));
+            }
+            answers.addAll(numbers(statement, "select coalesce(sum(price), 0) from Product"));
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+        return answers;
+    }
+
+    private static List<Long> numbers(Statement statement, String sql) throws SQLException {
+        List<Long> numbers = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                numbers.add(rows.getLong(1));
+            }
+        }
+        return numbers;
+    }
+
     static int price(SessionFactory node) {
         return node.fromSession(session -> session.find(Product.class, 1L).price);
     }
@@ -152,12 +187,7 @@ abstract class ShopFixture {
     void assertNoNodeIsStale() {
         List<Object> ofReader = view(reader);
         List<Object> ofWriter = view(writer);
-        List<Object> truth = reader.fromSession(session -> {
-            session.setCacheMode(CacheMode.IGNORE);
-            return view(session);
-        });
-        assertThat(truth.get(4).toString())
-                .isEqualTo(DatabaseServer.select(url, "select coalesce(sum(price), 0) from Product"));
+        List<Object> truth = viewOfDatabase();
         assertThat(ofReader).as("the reader").isEqualTo(truth);
         assertThat(ofWriter).as("the writer").isEqualTo(truth);
         awaitHits();
