@@ -1,5 +1,15 @@
 package io.concordcache.hibernate.database;
 
+import java.io.IOException;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.Databases;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import org.mariadb.jdbc.MariaDbDataSource;
+import java.time.Duration;
+import java.sql.SQLException;
+import java.sql.Connection;
+import io.concordcache.hibernate.ConcordDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.stress.Database;
 import java.sql.Statement;
@@ -65,5 +75,58 @@ class MariaDbTriggerTest extends TriggerContract {
             });
             session.getTransaction().rollback();
         }));
+    }
+
+    private static void observed(String url, String sql) throws SQLException {
+        try (Connection connection =
+                        ConcordDataSource.wrap(new MariaDbDataSource(url)).getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static String databaseOf(String url) {
+        return DatabaseServer.select(url, "select database()");
+    }
+
+    @Test
+    void anotherDatabaseInvalidatesOnlyWhatItsTriggersWrite() throws IOException, SQLException {
+        String jobs = SharedServers.take(database()).createDatabase();
+        DatabaseServer.execute(jobs, "create table job (id int)", "create table done (id int)");
+        DatabaseServer.execute(
+                adminUrl,
+                "create trigger %1$s.on_done after insert on %1$s.done for each row update %2$s.visitor set visits = 1"
+                        .formatted(databaseOf(jobs), databaseOf(url)));
+        openLibrary();
+
+        await().pollInSameThread().atMost(Duration.ofSeconds(20)).until(() -> {
+            assertCaches(SHELF, "top");
+            observed(jobs, "insert into job values (1)");
+            return Databases.selects(reader, () -> reader.inSession(SHELF::apply)) == 0;
+        });
+
+        assertCaches(VISITS, 0);
+        observed(jobs, "insert into done values (1)");
+        assertHit(SHELF, "top");
+        assertCaches(VISITS, 1);
+    }
+
+    /** Another server looks the same. */
+    @Test
+    void aUserWhoCannotSeeTheDatabaseInvalidatesNothing() throws SQLException {
+        DatabaseServer.execute(
+                adminUrl,
+                "create database reports",
+                "create table reports.report (id int)",
+                "create user reporter",
+                "grant all on reports.* to reporter");
+        openLibrary();
+        assertCaches(SHELF, "top");
+
+        observed(
+                url.replace("/" + databaseOf(url), "/reports").replace("user=" + DatabaseServer.USER, "user=reporter"),
+                "insert into report values (1)");
+
+        assertHit(SHELF, "top");
     }
 }

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
+import java.sql.DriverManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -201,6 +203,54 @@ class JdbcFailuresTest extends ShopFixture {
         manager.commit();
         assertThat(price(reader)).isEqualTo(12);
         assertNoNodeIsStale();
+    }
+
+    /** The transaction then accepts no further ordinary synchronization. */
+    @Test
+    void anInterposedSynchronizationCanRunTheFirstWrite() throws Exception {
+        open(Mode.JTA, Map.of());
+        manager.begin();
+        executeEnlisted("select 1");
+        new TransactionSynchronizationRegistryImple().registerInterposedSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                try {
+                    executeEnlisted(RAISE, 1L);
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+
+            @Override
+            public void afterCompletion(int status) {}
+        });
+        manager.commit();
+
+        assertThat(price(reader)).isEqualTo(12);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aConnectionThatOutlivesItsJtaTransactionIsStillObserved() throws Exception {
+        open(Mode.JTA, Map.of());
+        Connection driver = DriverManager.getConnection(url);
+        try (Connection connection = observer.observe(driver)) {
+            manager.begin();
+            driver.setAutoCommit(false); // as a container does, below the proxy
+            execute(connection, "update Product set name = 'salt' where id = 9");
+            manager.commit();
+            driver.setAutoCommit(true);
+
+            execute(connection, "truncate table Product");
+            assertNoNodeIsStale();
+            restock();
+
+            connection.setAutoCommit(false);
+            execute(connection, RAISE, 1L);
+            assertThat(isHit(writer, session -> session.find(Product.class, 1L)))
+                    .isFalse();
+            connection.rollback();
+        }
     }
 
     @Test

@@ -294,6 +294,24 @@ abstract class JdbcWritesContract extends ShopFixture {
         assertNoNodeIsStale();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"update Product set price = 5 where id = 3", "update Product set price = 5 where price = 0"})
+    void aCommitCachesNoNewRowThatJdbcHasChanged(String sql) {
+        writer.inTransaction(session -> {
+            Product product = new Product();
+            product.id = 3;
+            session.persist(product);
+            session.flush();
+            session.doWork(connection -> execute(connection, sql));
+        });
+
+        assertNoNodeIsStale();
+        for (SessionFactory node : List.of(writer, reader)) {
+            node.inSession(
+                    session -> assertThat(session.find(Product.class, 3L).price).isEqualTo(5));
+        }
+    }
+
     @Test
     void aRollbackAndAnUnmappedTableCostNoHit() throws Exception {
         jdbc(connection -> {

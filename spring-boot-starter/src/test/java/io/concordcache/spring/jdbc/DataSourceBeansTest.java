@@ -1,5 +1,12 @@
 package io.concordcache.spring.jdbc;
 
+import org.springframework.beans.BeanWrapperImpl;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.slf4j.Logger;
+import java.net.URLClassLoader;
+import java.net.URL;
 import static io.concordcache.spring.jdbc.Shop.price;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -97,6 +104,28 @@ class DataSourceBeansTest {
                                     .getSingleResult());
                     assertThat(ofReplica).isEqualTo(10);
                 });
+    }
+
+    /** As from JNDI. The container's class loaders do not see Spring. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDataSourceOfTheContainerIsObserved(boolean isPool) throws Exception {
+        URL[] libraries = Stream.of(HikariDataSource.class, JdbcDataSource.class, Logger.class)
+                .map(each -> each.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader container = new URLClassLoader(libraries, ClassLoader.getPlatformClassLoader())) {
+            DataSource driver = create(container, JdbcDataSource.class, "URL", url);
+            Shop.fill(driver); // this copy of H2 has databases of its own
+            with(isPool ? create(container, HikariDataSource.class, "dataSource", driver) : driver)
+                    .run(context -> new Shop(context).assertSeesJdbcWrites());
+        }
+    }
+
+    private static DataSource create(ClassLoader loader, Class<?> type, String property, Object value)
+            throws ReflectiveOperationException {
+        Object source = loader.loadClass(type.getName()).getConstructor().newInstance();
+        new BeanWrapperImpl(source).setPropertyValue(property, value);
+        return (DataSource) source;
     }
 
     static class Router extends AbstractRoutingDataSource {

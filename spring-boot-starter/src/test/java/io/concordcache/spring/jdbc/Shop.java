@@ -48,7 +48,11 @@ final class Shop {
     }
 
     static void fill(String url) {
-        JdbcTemplate setup = new JdbcTemplate(new DriverManagerDataSource(url));
+        fill(new DriverManagerDataSource(url));
+    }
+
+    static void fill(DataSource source) {
+        JdbcTemplate setup = new JdbcTemplate(source);
         setup.execute("""
                 create table product (id bigint primary key, price int, name varchar(255));
                 create table product_tags (product_id bigint references product on delete cascade, tags varchar(255));
