@@ -140,6 +140,18 @@ public final class DatabaseProbe {
         return name;
     }
 
+    /** Refines {@link DatabaseName#mayWrite} for a connection of the application that is about to write. May run a statement on it. */
+    public boolean isReachableFrom(Connection connection, DatabaseName database) {
+        DatabaseName own = name;
+        DatabaseSchema schema = known.schema();
+        WriteCatalog catalog = schema == null ? null : schema.writes();
+        return own == null
+                || catalog == null
+                || !own.product().equals("MySQL")
+                || own.equals(database)
+                || known.others().mayWrite(connection, database.catalog(), catalog);
+    }
+
     public ConnectionSources sources() {
         return sources;
     }
@@ -270,7 +282,9 @@ public final class DatabaseProbe {
         try {
             DatabaseSchema found = Connections.run(factory, connection -> {
                 mvcc = MvccDatabase.of(connection);
-                name = CacheMapping.hasTenants(factory) || sources.mayChoose() ? null : DatabaseName.of(connection);
+                name = factory.getSessionFactoryOptions().isMultiTenancyEnabled() || sources.mayChoose()
+                        ? null
+                        : DatabaseName.of(connection);
                 isolation = connection.getTransactionIsolation();
                 snapshotIsolation.run(connection);
                 var _ = replicas.isReplica(connection);

@@ -27,6 +27,7 @@ final class KnownSchema {
     private final RowVisibility visibility;
     private final UnseenWriteReport unseenWrites;
     private final PossibleViews possibleViews;
+    private final OtherDatabases others = new OtherDatabases();
     private final Set<String> withUnreadableTriggers = new TreeSet<>();
 
     /** The schema in which every table is unknown. */
@@ -63,6 +64,10 @@ final class KnownSchema {
         return schema;
     }
 
+    OtherDatabases others() {
+        return others;
+    }
+
     RoleTraits roles() {
         return roles;
     }
@@ -88,7 +93,9 @@ final class KnownSchema {
 
     /** Adds some tables to a schema. Does not publish the result. */
     DatabaseSchema read(Connection connection, DatabaseSchema known, Set<String> wanted) throws SQLException {
-        return new SchemaReader(connection, catalogs.execute(connection), mapping).read(known, wanted);
+        return new SchemaReader(connection, catalogs.execute(connection), mapping)
+                .including(others.names())
+                .read(known, wanted);
     }
 
     /** Makes all tables unknown. Returns false if no schema has been published. */

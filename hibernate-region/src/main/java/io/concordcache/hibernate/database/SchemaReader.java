@@ -31,7 +31,7 @@ final class SchemaReader {
     private final Catalog catalog;
     private final CacheMapping mapping;
     private final Set<Catalog.TableName> visited = new HashSet<>();
-    private final Set<String> schemasOfViews = new HashSet<>();
+    private final Set<String> furtherSchemas = new HashSet<>();
     private final Set<Cascade> cascades = new LinkedHashSet<>();
 
     SchemaReader(Connection connection, Catalog catalog, CacheMapping mapping) throws SQLException {
@@ -39,6 +39,12 @@ final class SchemaReader {
         this.catalog = catalog;
         this.mapping = mapping;
         database = connection.getMetaData();
+    }
+
+    /** Also reads what the writes to these schemas cause. */
+    SchemaReader including(Set<String> schemas) {
+        furtherSchemas.addAll(schemas);
+        return this;
     }
 
     /** Adds what the database reports about some of the unknown tables. */
@@ -86,7 +92,7 @@ final class SchemaReader {
         for (Catalog.TableName table : sources.tables) {
             names.add(SqlNames.normalize(table.name()));
             Stream.ofNullable(table.schema() == null ? table.catalog() : table.schema())
-                    .forEach(schemasOfViews::add);
+                    .forEach(furtherSchemas::add);
             readCascadesInto(table);
         }
         return new View(names, sources.isComplete, sources.baseTables.size() > 1);
@@ -98,7 +104,7 @@ final class SchemaReader {
         for (Identifier each : mapping.namespaces()) {
             namespaces.add(storedName(each));
         }
-        namespaces.addAll(schemasOfViews);
+        namespaces.addAll(furtherSchemas);
         WriteCatalogBuilder found = catalog.writes(namespaces);
         for (WriteCatalogBuilder.Table table : found.tablesWithTriggers()) {
             readCascadesInto(new Catalog.TableName(table.catalog(), table.schema(), table.name()));

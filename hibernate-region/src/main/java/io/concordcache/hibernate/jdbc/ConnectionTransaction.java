@@ -51,18 +51,19 @@ final class ConnectionTransaction {
         isBegunBySql |= writes.has(SqlTrait.BEGINS);
         boolean isInDoubt = isModeSetBySql || (isAutoCommit && isBegunBySql);
         JtaWrites jta = joinJta(writes);
-        if (!isAutoCommit || isInDoubt) {
+        boolean isPending = !isAutoCommit || isInDoubt;
+        if (isPending) {
             isInJta = jta != null && (isInJta || pending.isEmpty());
-            pending.addUncommitted(writes, target);
-            if (isInJta) {
-                pending.reveal(); // the JTA transaction hides them, and knows when to stop
+            pending.addAll(writes);
+            if (!isInJta) { // a JTA transaction hides them itself, and knows when to stop
+                pending.hide(target);
             }
         }
         boolean mayCommit = writes.has(SqlTrait.MAY_COMMIT);
         if (!isAutoCommit && !isInDoubt && !mayCommit) {
             return call.run();
         }
-        WriteSet visible = mayCommit && !pending.isEmpty() ? pending : writes;
+        WriteSet visible = mayCommit && isPending && !pending.isEmpty() ? pending : writes;
         HeldLocks locks = HeldLocks.acquire(mayCommit && isInJta && jta != null ? jta.writes() : visible, !isInDoubt);
         DriverCall recorded = !locks.needOutbox()
                 ? call

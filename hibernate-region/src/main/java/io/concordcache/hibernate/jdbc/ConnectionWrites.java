@@ -60,7 +60,7 @@ final class ConnectionWrites implements ConnectionAdvice {
                     ? startup.of(database())
                     : subscribers.get(i);
             WritePlan plan = plans.apply(subscriber);
-            if (WriteSet.needs(subscriber, plan) && subscriber.mayCache(database())) {
+            if (WriteSet.needs(subscriber, plan) && subscriber.mayCache(database(), target)) {
                 writes = with(writes, subscriber, plan, parameters);
             }
         }
@@ -69,7 +69,9 @@ final class ConnectionWrites implements ConnectionAdvice {
             Subscriber guest = guests.get(i);
             if (!audience.covers(guest) && guest.mayCache(database())) {
                 WritePlan plan = plans.apply(guest);
-                writes = plan.isEmpty() ? writes : with(writes, guest, plan, parameters);
+                writes = plan.isEmpty() || !guest.mayCache(database(), target)
+                        ? writes
+                        : with(writes, guest, plan, parameters);
             }
         }
         return writes;

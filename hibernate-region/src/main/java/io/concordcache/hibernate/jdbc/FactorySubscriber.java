@@ -51,6 +51,11 @@ public final class FactorySubscriber implements Subscriber {
     }
 
     @Override
+    public boolean mayCache(DatabaseName database, Connection connection) {
+        return mayCache(database) && context.database().isReachableFrom(connection, database);
+    }
+
+    @Override
     @SuppressWarnings("ReferenceEquality") // one factory
     public WritePlan planOf(String sql, @Nullable Object author) {
         return translator.planOf(sql, author == context.sessionFactory());

@@ -61,27 +61,26 @@ final class JtaWrites implements Synchronization {
     private void register(JtaPlatform platform, Subscriber subscriber) throws SystemException {
         try {
             platform.registerSynchronization(this);
-        } catch (RuntimeException e) {
-            if (transaction.getStatus() == Status.STATUS_ACTIVE) {
-                OPEN.remove(transaction);
-                throw e;
-            }
-            isCompleting = transaction.getStatus() == Status.STATUS_PREPARING;
+        } catch (RuntimeException _) {
+            isCompleting = transaction.getStatus() != Status.STATUS_MARKED_ROLLBACK;
             pollUntilEnd(subscriber);
         }
     }
 
-    /** A transaction that is marked for rollback accepts no synchronization, but its sessions can still read its changes. */
+    /** A transaction accepts no synchronization once it is marked for rollback or runs its interposed ones, but it still accepts statements. */
     private void pollUntilEnd(Subscriber subscriber) {
         var _ = subscriber
                 .store()
                 .runLater(
                         () -> {
                             try {
-                                if (isOpen(transaction) || transaction.getStatus() == Status.STATUS_COMMITTING) {
-                                    pollUntilEnd(subscriber);
-                                } else {
-                                    afterCompletion(transaction.getStatus());
+                                switch (transaction.getStatus()) {
+                                    case Status.STATUS_COMMITTED,
+                                            Status.STATUS_ROLLEDBACK,
+                                            Status.STATUS_NO_TRANSACTION ->
+                                        afterCompletion(Status.STATUS_NO_TRANSACTION);
+                                    case Status.STATUS_UNKNOWN -> afterCompletion(Status.STATUS_UNKNOWN);
+                                    default -> pollUntilEnd(subscriber);
                                 }
                             } catch (SystemException e) {
                                 afterCompletion(Status.STATUS_UNKNOWN);
@@ -93,7 +92,8 @@ final class JtaWrites implements Synchronization {
     /** Precedes an execution. One that follows {@link #beforeCompletion}, such as a late flush, is locked at once. */
     synchronized void add(WriteSet execution) throws SQLException {
         if (!hasEnded) {
-            writes.addUncommitted(execution, null);
+            writes.addAll(execution);
+            writes.hide(null);
             if (isCompleting) {
                 lock(execution);
             }

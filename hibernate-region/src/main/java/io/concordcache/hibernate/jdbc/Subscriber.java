@@ -24,6 +24,11 @@ public interface Subscriber {
     /** Returns whether it may hold data that a connection to this database writes. */
     boolean mayCache(DatabaseName database);
 
+    /** The same for a connection that is about to write. May run a statement on it. */
+    default boolean mayCache(DatabaseName database, Connection connection) {
+        return mayCache(database);
+    }
+
     /**
      * Returns what a statement changes. Never blocks.
      *

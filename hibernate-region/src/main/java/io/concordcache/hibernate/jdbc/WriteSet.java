@@ -69,19 +69,9 @@ final class WriteSet {
         return known != null ? known : changes.computeIfAbsent(subscriber, first -> new ConnectionChanges());
     }
 
-    /**
-     * Adds the changes of an execution to those of a transaction, and hides them from this node's sessions until {@link #end}.
-     *
-     * @param connection that of the transaction, or null if it may have several
-     */
-    void addUncommitted(WriteSet more, @Nullable Connection connection) {
-        more.changes.forEach((subscriber, added) -> {
-            boolean isFirst = changesOf(subscriber).isEmpty() && !added.isEmpty();
-            changesOf(subscriber).addAll(added);
-            if (isFirst) {
-                subscriber.uncommitted().add(changesOf(subscriber), connection);
-            }
-        });
+    /** Adds the changes of an execution to those of a transaction. */
+    void addAll(WriteSet more) {
+        more.changes.forEach((subscriber, added) -> changesOf(subscriber).addAll(added));
         more.tables.forEach(this::addTables);
         if (more.has(SqlTrait.CHANGES_SCHEMA)) {
             traits.add(SqlTrait.CHANGES_SCHEMA);
@@ -123,6 +113,19 @@ final class WriteSet {
             }
         }
         return registry.beginCommit(written, peers, locks);
+    }
+
+    /**
+     * Hides the changes from this node's sessions until {@link #reveal} or {@link #end}.
+     *
+     * @param connection that of the transaction, or null if it may have several
+     */
+    void hide(@Nullable Connection connection) {
+        changes.forEach((subscriber, each) -> {
+            if (!each.isEmpty()) {
+                subscriber.uncommitted().add(each, connection);
+            }
+        });
     }
 
     /** Lets this node's sessions use the changed entries again. */

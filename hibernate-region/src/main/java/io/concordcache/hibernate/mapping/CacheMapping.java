@@ -2,6 +2,7 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.sql.SqlWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
@@ -186,6 +187,13 @@ public final class CacheMapping {
     /** Returns a table without columns if none is mapped under this normalized name. */
     public MappedTable table(String name) {
         return Objects.requireNonNullElseGet(mappedTables.get(name), () -> new MappedTable(name));
+    }
+
+    /** Returns the {@linkplain MappedTable#foreignWrites foreign writes} of all tables. */
+    public Set<SqlWrite> foreignWrites() {
+        return mappedTables.values().stream()
+                .flatMap(table -> table.foreignWrites().stream())
+                .collect(Collectors.toSet());
     }
 
     private void add(Role role, String signature, boolean isPerTenant) {

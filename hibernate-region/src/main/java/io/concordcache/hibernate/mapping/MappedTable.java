@@ -1,7 +1,10 @@
 package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.sql.SqlReader;
+import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
+import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,6 +52,7 @@ public final class MappedTable {
     /** The root entities and collections that update each column. */
     private final Map<String, Set<String>> writers = new HashMap<>();
 
+    private final Set<SqlWrite> foreignWrites = new HashSet<>();
     private final Set<Role> roles = new HashSet<>();
     private List<String> rowKey = List.of();
     private boolean hasOnlyLinks = true;
@@ -111,8 +115,16 @@ public final class MappedTable {
             if (sql != null) {
                 SqlText text = Bindings.read(metadata, sql);
                 unbound.addAll(text.isReadable() ? text.union(Assignments::computedBy) : columns);
+                SqlReader.read(sql, SqlSyntax.of(metadata.getDatabase().getDialect())).writes().stream()
+                        .filter(write -> !write.table().equals(name))
+                        .forEach(foreignWrites::add);
             }
         }
+    }
+
+    /** Returns what its custom SQL writes to other tables, which Hibernate does not report. */
+    Set<SqlWrite> foreignWrites() {
+        return foreignWrites;
     }
 
     private void addKey(Metadata metadata, RootClass entity, Value key) {

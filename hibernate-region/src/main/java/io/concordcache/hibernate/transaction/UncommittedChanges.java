@@ -22,8 +22,10 @@ public final class UncommittedChanges {
     /** The connection is that of the transaction, or null if it may have several. */
     @SuppressWarnings("ReferenceEquality") // one connection
     public void add(ConnectionChanges changes, @Nullable Connection connection) {
-        Connection driver = connection == null ? null : DriverConnections.of(connection);
-        open.put(changes, other -> driver == null || driver == other);
+        if (!open.containsKey(changes)) {
+            Connection driver = connection == null ? null : DriverConnections.of(connection);
+            open.put(changes, other -> driver == null || driver == other);
+        }
     }
 
     public void remove(ConnectionChanges changes) {

@@ -14,6 +14,7 @@ import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.sql.SqlWrite;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ public final class WriteTranslator {
     private final RegionContext context;
     private final SqlSyntax syntax;
     private final Map<String, List<WatchedTable>> tables;
+    private final Set<SqlWrite> ofCustomSql;
 
     /** The names under which the application has created temporary tables, which no catalog shows. */
     private final Set<String> temporaryTables = ConcurrentHashMap.newKeySet();
@@ -49,6 +51,7 @@ public final class WriteTranslator {
     public WriteTranslator(RegionContext context, List<WatchedTable> mapped) {
         this.context = context;
         syntax = SqlSyntax.of(context.sessionFactory().getJdbcServices().getDialect());
+        ofCustomSql = context.mapping().foreignWrites();
         tables = mapped.stream().collect(Collectors.groupingBy(WatchedTable::name));
     }
 
@@ -67,7 +70,7 @@ public final class WriteTranslator {
             // Until the schema is first read, Hibernate's statements have precautions of their own.
             WriteEffects effects = new WriteEffects(
                     isReported && current.schema == null ? onlyCalls(statement) : statement,
-                    isReported,
+                    isReported && Collections.disjoint(statement.writes(), ofCustomSql),
                     current.database);
             plan = planOf(
                     effects, isReported ? new WriteEffects(statement, false, current.database) : effects, current);

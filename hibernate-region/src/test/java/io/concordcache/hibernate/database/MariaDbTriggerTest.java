@@ -1,19 +1,19 @@
 package io.concordcache.hibernate.database;
 
-import java.io.IOException;
-import io.concordcache.hibernate.SharedServers;
-import io.concordcache.hibernate.Databases;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import org.mariadb.jdbc.MariaDbDataSource;
-import java.time.Duration;
-import java.sql.SQLException;
-import java.sql.Connection;
+
 import io.concordcache.hibernate.ConcordDataSource;
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.mariadb.jdbc.MariaDbDataSource;
 
 class MariaDbTriggerTest extends TriggerContract {
     @Override

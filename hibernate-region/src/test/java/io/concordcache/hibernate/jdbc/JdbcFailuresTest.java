@@ -1,10 +1,9 @@
 package io.concordcache.hibernate.jdbc;
 
-import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
-import java.sql.DriverManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import io.concordcache.hibernate.ConcordDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
@@ -16,6 +15,7 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -29,11 +29,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.jdbcx.JdbcDataSource;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JDBC writes in outages, in JTA, with lost answers, and at their limits. */
 @Tag("slow")
@@ -347,9 +349,24 @@ class JdbcFailuresTest extends ShopFixture {
         assertThat(locks).hasSize(1).hasSize(ofHibernate);
     }
 
-    @Test
-    void aWrappedDataSourceIsObservedAndAnotherDatabaseIsNot() throws Exception {
-        open(Mode.AUTO_COMMIT, Map.of());
+    public static final class OneTenant implements CurrentTenantIdentifierResolver<String> {
+        @Override
+        public String resolveCurrentTenantIdentifier() {
+            return "one";
+        }
+
+        @Override
+        public boolean validateExistingCurrentSessions() {
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrappedDataSourceIsObservedAndAnotherDatabaseIsNot(boolean hasTenants) throws Exception {
+        open(
+                Mode.AUTO_COMMIT,
+                hasTenants ? Map.of("hibernate.tenant_identifier_resolver", OneTenant.class.getName()) : Map.of());
         JdbcDataSource source = new JdbcDataSource();
         source.setURL(newH2Url());
         try (Connection connection = ConcordDataSource.wrap(source).getConnection()) {

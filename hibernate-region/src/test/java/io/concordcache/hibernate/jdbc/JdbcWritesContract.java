@@ -295,7 +295,8 @@ abstract class JdbcWritesContract extends ShopFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"update Product set price = 5 where id = 3", "update Product set price = 5 where price = 0"})
+    @ValueSource(
+            strings = {"update Product set price = 5 where id = 3", "update Product set price = 5 where price = 0"})
     void aCommitCachesNoNewRowThatJdbcHasChanged(String sql) {
         writer.inTransaction(session -> {
             Product product = new Product();

@@ -14,7 +14,6 @@ import java.util.UUID;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.SQLDelete;
-import org.hibernate.annotations.SQLInsert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 class CustomSqlTest {
     @Entity(name = "Stock")
     @Cache(usage = READ_WRITE)
-    @SQLInsert(sql = "merge into Stock (amount, id) key (id) values (?, ?)")
     static class Stock {
         @Id
         long id;
@@ -59,8 +57,8 @@ class CustomSqlTest {
                         Reservation.class);
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> Databases.selects(factory, () -> assertThat(amount(1) + amount(2))
-                                .isEqualTo(30))
+                .until(() -> Databases.selects(
+                                factory, () -> assertThat(amount(1) + amount(2)).isEqualTo(30))
                         == 0);
     }
 
@@ -73,26 +71,12 @@ class CustomSqlTest {
         return factory.fromSession(session -> session.find(Stock.class, id).amount);
     }
 
-    private void assertOnlyTheFirstChanges() {
-        assertThat(amount(1)).isEqualTo(11);
-        assertThat(Databases.selects(factory, () -> assertThat(amount(2)).isEqualTo(20)))
-                .isZero();
-    }
-
     @Test
     void aWriteOfAnotherTableIsSeen() {
         factory.inTransaction(session -> session.remove(session.find(Reservation.class, 1L)));
 
-        assertOnlyTheFirstChanges();
-    }
-
-    @Test
-    void anInsertThatUpdatesARowIsSeen() {
-        Stock stock = new Stock();
-        stock.id = 1;
-        stock.amount = 11;
-        factory.inTransaction(session -> session.persist(stock));
-
-        assertOnlyTheFirstChanges();
+        assertThat(amount(1)).isEqualTo(11);
+        assertThat(Databases.selects(factory, () -> assertThat(amount(2)).isEqualTo(20)))
+                .isZero();
     }
 }

@@ -33,8 +33,14 @@ public final class DataSourceProxies {
     public static @Nullable DataSource of(DataSource source, Class<?> declared, ApplicationObserver observer) {
         ProxyFactory factory = new ProxyFactory(source);
         factory.addAdvice(new Observing(source, observer));
-        ClassLoader loader = source.getClass().getClassLoader();
-        if (allowsSubclass(ClassUtils.getUserClass(source))) {
+        ClassLoader own = source.getClass().getClassLoader();
+        // That of a container's data source does not see Spring.
+        ClassLoader loader =
+                own != null && ClassUtils.isVisible(Advised.class, own) ? own : Advised.class.getClassLoader();
+        if (!ClassUtils.isVisible(source.getClass(), loader)) {
+            factory.setInterfaces(ClassUtils.getAllInterfacesForClass(source.getClass(), loader));
+        }
+        if (loader == own && allowsSubclass(ClassUtils.getUserClass(source))) {
             try {
                 factory.setProxyTargetClass(true);
                 return (DataSource) factory.getProxy(loader);

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat.jdbc;
 
 import io.concordcache.raft.jdbc.DriverConnections;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -11,14 +12,16 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates proxies that have all accessible interfaces of their targets, so that casts to a driver's interfaces keep working. */
 final class DriverProxies {
-    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+    /** Only its loader keeps a proxy class, so that the class of a container's driver does not keep an undeployed application. */
+    private static final ClassValue<WeakReference<Class<?>>> PROXY_CLASSES = new ClassValue<>() {
         @Override
-        protected Constructor<?> computeValue(Class<?> type) {
+        protected WeakReference<Class<?>> computeValue(Class<?> type) {
             ClassLoader own = DriverProxies.class.getClassLoader();
             // A container may load the driver above the application, or beside it.
             ClassLoader loader =
@@ -30,11 +33,17 @@ final class DriverProxies {
             if (Connection.class.isAssignableFrom(type)) {
                 interfaces.add(DriverConnections.Observed.class);
             }
+            return new WeakReference<>(
+                    Proxy.newProxyInstance(loader, interfaces.toArray(Class<?>[]::new), (_, _, _) -> null)
+                            .getClass());
+        }
+    };
+
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> proxyClass) {
             try {
-                return Proxy.newProxyInstance(
-                                loader, interfaces.toArray(Class<?>[]::new), (proxy, method, arguments) -> null)
-                        .getClass()
-                        .getConstructor(InvocationHandler.class);
+                return proxyClass.getConstructor(InvocationHandler.class);
             } catch (NoSuchMethodException e) {
                 throw new IllegalStateException(e);
             }
@@ -66,7 +75,10 @@ final class DriverProxies {
 
     static Object of(Object target, InvocationHandler handler) {
         try {
-            return CONSTRUCTORS.get(target.getClass()).newInstance(handler);
+            return CONSTRUCTORS
+                    .get(Objects.requireNonNull(
+                            PROXY_CLASSES.get(target.getClass()).get()))
+                    .newInstance(handler);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
