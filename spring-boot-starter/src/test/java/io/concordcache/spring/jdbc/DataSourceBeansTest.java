@@ -115,6 +115,7 @@ class DataSourceBeansTest {
                 .toArray(URL[]::new);
         try (URLClassLoader container = new URLClassLoader(libraries, ClassLoader.getPlatformClassLoader())) {
             DataSource driver = create(container, JdbcDataSource.class, "URL", url);
+            new BeanWrapperImpl(driver).setPropertyValue("user", "sa");
             Shop.fill(driver); // this copy of H2 has databases of its own
             with(isPool ? create(container, HikariDataSource.class, "dataSource", driver) : driver)
                     .run(context -> new Shop(context).assertSeesJdbcWrites());
