@@ -35,12 +35,12 @@ public final class DataSourceProxies {
         factory.addAdvice(new Observing(source, observer));
         ClassLoader own = source.getClass().getClassLoader();
         // That of a container's data source does not see Spring.
-        ClassLoader loader =
-                own != null && ClassUtils.isVisible(Advised.class, own) ? own : Advised.class.getClassLoader();
+        boolean seesSpring = own != null && ClassUtils.isVisible(Advised.class, own);
+        ClassLoader loader = seesSpring ? own : Advised.class.getClassLoader();
         if (!ClassUtils.isVisible(source.getClass(), loader)) {
             factory.setInterfaces(ClassUtils.getAllInterfacesForClass(source.getClass(), loader));
         }
-        if (loader == own && allowsSubclass(ClassUtils.getUserClass(source))) {
+        if (seesSpring && allowsSubclass(ClassUtils.getUserClass(source))) {
             try {
                 factory.setProxyTargetClass(true);
                 return (DataSource) factory.getProxy(loader);
