@@ -3,6 +3,9 @@ package io.concordcache.hibernate.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.hibernate.DatabaseServer;
+import java.util.function.Consumer;
+import jakarta.persistence.OptimisticLockException;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.database.Fingerprint;
@@ -100,6 +103,35 @@ abstract class ServerCheckContract extends RestartContract {
         awaitHits(start(), 100);
         elsewhere("update Account set balance = 10000", "insert into flyway_schema_history values (1)");
         assertThat(balances(start())).containsOnly(10_000);
+    }
+
+    /** Reads a stale hit, lets a migration be noticed, and writes the hit back. */
+    private void assertHitOutlivesNoMigration(Consumer<SessionFactory> notice) {
+        SessionFactory instance = start();
+        awaitHits(instance, 100);
+        elsewhere("update Account set balance = 10000");
+
+        assertThatThrownBy(() -> instance.inTransaction(session -> {
+                    Account stale = session.find(Account.class, 1L);
+                    elsewhere("insert into flyway_schema_history values (1)");
+                    notice.accept(instance);
+                    stale.balance++;
+                }))
+                .isInstanceOf(OptimisticLockException.class);
+
+        instance.inTransaction(session -> session.find(Account.class, 1L).balance++);
+        assertThat(DatabaseServer.select(url, "select balance from Account")).isEqualTo("10001");
+    }
+
+    @Test
+    void theClearOfAStartingInstanceDoesNotExcuseAStaleHit() {
+        assertHitOutlivesNoMigration(_ -> start());
+    }
+
+    @Test
+    @Tag("long")
+    void theClearAfterAMigrationDoesNotExcuseAStaleHit() {
+        assertHitOutlivesNoMigration(instance -> eventually().until(() -> !hits(instance)));
     }
 
     /** The canary is the same change without a row in the history. */

@@ -2,6 +2,10 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.hibernate.fixture.ListedProvider;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
+import io.concordcache.hibernate.compat.jdbc.ReplicaSplitter;
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.ConcordDataSource;
@@ -118,6 +122,83 @@ abstract class TenantContract extends RestartContract {
         }
         eventually().until(() -> CacheReport.of(other).toString().contains("bypassed-visibility") || hits(other));
         assertThat(hits(other)).isFalse();
+    }
+
+    @Test
+    void aSwitchOnAReplicaStopsHits() throws IOException {
+        HikariDataSource primary = pool(2);
+        url = createDatabase();
+        createTables(url, 100);
+        createSchemaOfTenant();
+        AtomicBoolean isReadOnly = new AtomicBoolean();
+        SessionFactory instance = start(Map.of(DATA_SOURCE, ReplicaSplitter.of(primary, pool(2), isReadOnly::get)));
+        awaitHits(instance, 100);
+
+        isReadOnly.set(true);
+
+        assertThat(balancesInSchema(instance, "OTHER")).containsOnly(7);
+    }
+
+    /** Starts an instance whose background threads get no connection until the latch is released. */
+    private SessionFactory startUnprobed(CountDownLatch mayProbe) {
+        HikariDataSource pool = pool(3);
+        Thread application = Thread.currentThread();
+        ListedProvider provider = new ListedProvider() {
+            @Override
+            protected Connection connect() throws SQLException {
+                if (!application.equals(Thread.currentThread())) {
+                    eventually().until(() -> mayProbe.getCount() == 0);
+                }
+                return pool.getConnection();
+            }
+
+            @Override
+            public void closeConnection(Connection connection) throws SQLException {
+                connection.close();
+            }
+
+            @Override
+            public boolean supportsAggressiveRelease() {
+                return false;
+            }
+        };
+        closeLater(mayProbe::countDown);
+        return start(Map.of(
+                "hibernate.connection.provider_class", provider,
+                "hibernate.boot.allow_jdbc_metadata_access", "false",
+                "hibernate.dialect", "org.hibernate.dialect.H2Dialect"));
+    }
+
+    @Test
+    void aSwitchBeforeTheDatabaseIsKnownStopsHits() {
+        createSchemaOfTenant();
+        CountDownLatch mayProbe = new CountDownLatch(1);
+        SessionFactory instance = startUnprobed(mayProbe);
+        LogLines log = closeLater(new LogLines("io.concordcache"));
+
+        instance.inTransaction(session -> {
+            session.doWork(connection -> connection.setSchema("OTHER"));
+            mayProbe.countDown();
+            eventually().until(() -> log.all().toString().contains("has switched") || hits(instance));
+            assertThat(balances(session)).containsOnly(7);
+            session.doWork(connection -> connection.setSchema("PUBLIC"));
+        });
+
+        assertThat(balances(instance)).containsOnly(100);
+    }
+
+    @Test
+    void aRollingRestartKeepsTheCacheIfTheDatabaseIsKnownLate() {
+        SessionFactory old = start();
+        awaitHits(old, 100);
+        CountDownLatch mayProbe = new CountDownLatch(1);
+        SessionFactory next = startUnprobed(mayProbe);
+        assertThat(balancesInSchema(next, "PUBLIC")).containsOnly(100);
+        assertThat(hits(old)).isTrue();
+
+        mayProbe.countDown();
+
+        awaitHits(next, 100);
     }
 
     /** The setting switches the safeguard off. */
