@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.check.CheckedCache;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.region.BaseRegion;
@@ -40,6 +41,20 @@ final class FactoryCheck implements CheckedCache {
         stale.forEach(region -> context.store().clear(Set.of(RoleHandle.ofRegion(region)), ClearCause.DATABASE_CHECK));
         if (stale.stream().anyMatch(BaseRegion::isTimestamps)) {
             createQuerySpaces.run();
+        }
+    }
+
+    @Override
+    public void onForeignChange() {
+        if (context.writeBackGuard() instanceof WriteBackGuard guard) {
+            guard.distrustEarlierHits();
+        }
+    }
+
+    @Override
+    public void reportForeignChange() {
+        if (context.writeBackGuard() instanceof WriteBackGuard guard) {
+            guard.distrustEarlierHitsOfOthers(regions());
         }
     }
 

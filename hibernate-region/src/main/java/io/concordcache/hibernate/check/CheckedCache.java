@@ -12,6 +12,12 @@ public interface CheckedCache {
     /** Clears regions now, or suspends this instance's reads until that is possible. */
     void clear(List<BaseRegion> regions);
 
+    /** Precedes the clear after a migration or failover, which would otherwise pass for a write of the application. Does not block. */
+    void onForeignChange();
+
+    /** Follows that clear, and tells the other instances of its cause. */
+    void reportForeignChange();
+
     /** Returns a change of all roles and query spaces. */
     ConnectionChanges everything();
 }

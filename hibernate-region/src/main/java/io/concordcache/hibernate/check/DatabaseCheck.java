@@ -1,5 +1,10 @@
 package io.concordcache.hibernate.check;
 
+import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.util.Optional;
+import java.util.Map;
+import java.util.HashMap;
 import io.concordcache.hibernate.check.Demands.Demand;
 import io.concordcache.hibernate.compat.jdbc.BackgroundLoans;
 import io.concordcache.hibernate.config.DatabaseSettings;
@@ -58,6 +63,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private final CheckSchedule schedule = new CheckSchedule(LeaseClock.nanos());
     private final PrimaryTracker primaries = new PrimaryTracker(this::onNewPrimary);
     private final HeldEverything held;
+    private final EarlySwitches earlySwitches;
     private final Thread thread = DaemonThreads.newThread("concord-hibernate-check", this::run);
     private final AtomicLong schemaSignal = new AtomicLong();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
@@ -84,6 +90,7 @@ public final class DatabaseCheck implements AutoCloseable {
         this.isShared = isShared;
         probe = context.database();
         held = new HeldEverything(context.store(), cache);
+        earlySwitches = new EarlySwitches(probe.visibility());
         watchesSwitches = context.settings().database().isEmpty()
                 && context.settings().visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                 && !CacheMapping.hasTenants(context.sessionFactory());
@@ -131,11 +138,22 @@ public final class DatabaseCheck implements AutoCloseable {
     /** Returns null unless a connection leads to this check's database in the way that the session factory's do. Never throws. */
     public @Nullable CheckedConnection watch(Connection connection) {
         Baseline baseline = probe.baseline();
-        PrimaryTracker.Origin origin =
-                baseline == null ? PrimaryTracker.Origin.FOREIGN : primaries.originOf(connection, baseline);
-        return baseline == null || origin == PrimaryTracker.Origin.FOREIGN
+        if (baseline == null) {
+            return new Watched(urlOf(connection), false);
+        }
+        PrimaryTracker.Origin origin = primaries.originOf(connection, baseline);
+        return origin == PrimaryTracker.Origin.FOREIGN && !probe.sources().hasSeveralPools()
                 ? null
-                : new Watched(baseline.defaults(), origin == PrimaryTracker.Origin.PRIMARY);
+                : new Watched(null, origin == PrimaryTracker.Origin.PRIMARY);
+    }
+
+    /** Returns null if the URL cannot prove that the session factory does not use the connection. */
+    private @Nullable String urlOf(Connection connection) {
+        try {
+            return probe.sources().hasSeveralPools() ? null : connection.getMetaData().getURL();
+        } catch (SQLException | RuntimeException _) {
+            return null;
+        }
     }
 
     /** Returns a number that changes whenever a write that has been translated may turn out to reach more than was known. */
@@ -144,11 +162,13 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     private final class Watched implements CheckedConnection {
-        private final ConnectionDefaults defaults;
+        /** Null if the connection counts as one of the session factory's. */
+        private final @Nullable String url;
+
         private final boolean isPrimary;
 
-        Watched(ConnectionDefaults defaults, boolean isPrimary) {
-            this.defaults = defaults;
+        Watched(@Nullable String url, boolean isPrimary) {
+            this.url = url;
             this.isPrimary = isPrimary;
         }
 
@@ -157,18 +177,35 @@ public final class DatabaseCheck implements AutoCloseable {
             if (watchesSwitches && SwitchStatements.maySwitch(sql) && !hasSwitched.get()) {
                 SqlSyntax syntax =
                         SqlSyntax.of(context.sessionFactory().getJdbcServices().getDialect());
-                switchIf(SwitchStatements.switches(sql, syntax, parameters, defaults));
+                Map<Integer, Optional<Object>> copies = new HashMap<>(); // the statement may be reused before it is judged
+                IntFunction<@Nullable Object> copied = position -> copies.computeIfAbsent(
+                                position, _ -> Optional.ofNullable(parameters.apply(position)))
+                        .orElse(null);
+                before(
+                        () -> List.of(sql, Map.copyOf(copies)),
+                        defaults -> SwitchStatements.switches(sql, syntax, copied, defaults));
             }
         }
 
         @Override
         public void beforeSetSchema(String schema) {
-            switchIf(defaults.isOtherSchema(schema));
+            before(() -> "schema " + schema, defaults -> defaults.isOtherSchema(schema));
         }
 
         @Override
         public void beforeSetCatalog(String catalog) {
-            switchIf(defaults.isOtherCatalog(catalog));
+            before(() -> "catalog " + catalog, defaults -> defaults.isOtherCatalog(catalog));
+        }
+
+        private void before(Supplier<Object> call, Predicate<ConnectionDefaults> leaves) {
+            Predicate<Baseline> switches =
+                    pool -> (url == null || url.equals(pool.url())) && leaves.test(pool.defaults());
+            Baseline baseline = probe.baseline();
+            if (baseline != null) {
+                switchIf(switches.test(baseline));
+            } else if (watchesSwitches && leaves.test(ConnectionDefaults.UNKNOWN)) {
+                earlySwitches.add(List.of(String.valueOf(url), call.get()), switches);
+            }
         }
 
         @Override
@@ -221,14 +258,17 @@ public final class DatabaseCheck implements AutoCloseable {
 
     private void onNewPrimary() {
         LOG.info("The database has restarted or failed over, so the second-level cache is cleared");
-        demand(Demand.CLEAR, Demand.COMPARE);
+        cache.onForeignChange();
+        demand(Demand.CLEAR, Demand.REPORT_CHANGE, Demand.COMPARE);
     }
 
     private void run() {
         try {
             while (!isClosed) {
                 Baseline baseline = probe.baseline();
-                demands.awaitWork(baseline == null || attempt(baseline) ? TICK_NANOS : RETRY_NANOS);
+                boolean hasFailed = baseline != null && !attempt(baseline);
+                held.releaseIf(held::isOverdue);
+                demands.awaitWork(hasFailed ? RETRY_NANOS : TICK_NANOS);
             }
         } catch (InterruptedException _) {
             demand(Demand.JOIN); // nothing watches the database any more
@@ -247,13 +287,14 @@ public final class DatabaseCheck implements AutoCloseable {
             if (known == null) {
                 begin(baseline);
             }
+            switchIf(!hasSwitched.get() && earlySwitches.judge(baseline));
             if (round.contains(Demand.JOIN) && context.store().store().outage() != null) {
                 demands.fail(round);
                 return true;
             }
             meet(round, baseline, signal);
             return true;
-        } catch (SQLException | RuntimeException | LinkageError e) {
+        } catch (SQLException | RuntimeException | Error e) { // without this thread, hits would go on unchecked
             demands.fail(round);
             if (!isClosed && !hasWarned) {
                 hasWarned = true;
@@ -262,8 +303,6 @@ public final class DatabaseCheck implements AutoCloseable {
                         e.toString());
             }
             return false;
-        } finally {
-            held.releaseIf(held::isOverdue);
         }
     }
 
@@ -308,7 +347,7 @@ public final class DatabaseCheck implements AutoCloseable {
         Peers others = peers;
         boolean isEventful = !round.isEmpty();
         if (round.contains(Demand.JOIN)) {
-            join(others);
+            join(others, round);
             round.remove(Demand.JOIN);
         } else if (others != null) {
             others.maintain();
@@ -327,6 +366,9 @@ public final class DatabaseCheck implements AutoCloseable {
         if (round.contains(Demand.CLEAR)) {
             cache.clear(cache.regions());
         }
+        if (round.contains(Demand.REPORT_CHANGE)) {
+            cache.reportForeignChange();
+        }
         if (others != null && (isEventful || step == CheckSchedule.Step.COMPARE)) {
             tell(others, round, signal);
         }
@@ -335,7 +377,7 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     /** Clears the regions that no running instance has watched. */
-    private void join(@Nullable Peers others) {
+    private void join(@Nullable Peers others, Set<Demand> round) {
         String digest = Objects.requireNonNull(known).digest();
         List<Presence> running = others == null ? List.of() : others.join();
         if (probe.identity() != null) {
@@ -345,6 +387,7 @@ public final class DatabaseCheck implements AutoCloseable {
                     .toList());
         }
         if (running.stream().anyMatch(each -> !each.digest().equals(digest))) {
+            round.add(Demand.REPORT_CHANGE);
             demand(Demand.COMPARE); // this instance may have the older one
         }
     }
@@ -371,6 +414,10 @@ public final class DatabaseCheck implements AutoCloseable {
                 round.add(Demand.CLEAR);
                 demands.suspend();
                 probe.distrustCatalog();
+                if (!round.contains(Demand.REREAD)) {
+                    cache.onForeignChange();
+                    round.add(Demand.REPORT_CHANGE);
+                }
             }
             if (round.contains(Demand.REREAD) || !now.parts().equals(before.parts())) {
                 probe.rereadCatalog(connection);

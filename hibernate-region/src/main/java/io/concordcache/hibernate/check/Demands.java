@@ -22,6 +22,8 @@ final class Demands {
         /** Read the catalog again, whatever the fingerprint says. */
         REREAD,
         CLEAR,
+        /** Tell the other instances that no write of the application has caused the clear. */
+        REPORT_CHANGE,
         ANNOUNCE_SCHEMA,
         ANNOUNCE_SWITCH
     }

@@ -21,6 +21,9 @@ public record ConnectionDefaults(
         @Nullable String schema,
         List<String> path,
         @Nullable String role) {
+    /** Differs from every name. */
+    public static final ConnectionDefaults UNKNOWN = new ConnectionDefaults("", "", List.of(""), "");
+
     private static final Set<String> IMPLICIT_SCHEMAS = Set.of("pg_catalog", "pg_temp");
 
     static ConnectionDefaults of(Connection connection, @Nullable FingerprintReader kind, @Nullable SearchPath path)

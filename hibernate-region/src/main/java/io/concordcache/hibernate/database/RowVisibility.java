@@ -83,6 +83,7 @@ public final class RowVisibility {
     private final AtomicLong samples = new AtomicLong();
     private volatile long nextSampleNanos = System.nanoTime();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
+    private volatile boolean isInDoubt;
     private volatile boolean isEnabled;
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
@@ -94,7 +95,7 @@ public final class RowVisibility {
 
     /** Returns whether a role may be served and stored; false while one of its tables is unknown. */
     public boolean isShared(Role role) {
-        if (hasSwitched.get()) {
+        if (isInDoubt || hasSwitched.get()) {
             return false;
         }
         State known = state;
@@ -111,7 +112,7 @@ public final class RowVisibility {
 
     /** Returns whether the result of a query may be served and stored. Null stands for any query. */
     public boolean isSharedQuery(@Nullable JdbcOperationQuery query) {
-        if (hasSwitched.get()) {
+        if (isInDoubt || hasSwitched.get()) {
             return false;
         }
         State known = state;
@@ -133,6 +134,11 @@ public final class RowVisibility {
             reportRestricted(sources.stream(), known.schema);
             return known.shares(sources);
         });
+    }
+
+    /** Shares no rows while it is open whether a connection has switched. */
+    public void setInDoubt(boolean isInDoubt) {
+        this.isInDoubt = isInDoubt;
     }
 
     /** Records that connections switch to another database, schema or role, so that no rows count as shared any more. */

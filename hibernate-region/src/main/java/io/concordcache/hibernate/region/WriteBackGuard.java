@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.store.RegionHandle;
+import java.util.List;
 import io.concordcache.hibernate.codec.RegionKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
@@ -17,4 +19,10 @@ public interface WriteBackGuard {
      * @throws org.hibernate.StaleObjectStateException if a stale hit is about to be written
      */
     void beforeLock(SharedSessionContractImplementor session, RegionKey key);
+
+    /** Makes the hits so far stale if they differ from their rows, even after their entries have gone. Any thread may call it. Does not block. */
+    void distrustEarlierHits();
+
+    /** The same on all nodes, until the regions are cleared again. Waits for the store. */
+    void distrustEarlierHitsOfOthers(List<? extends RegionHandle> regions);
 }

@@ -32,7 +32,7 @@ final class Admission {
         return profile;
     }
 
-    /** Follows the schema, and returns whether that has added to the profile. */
+    /** Follows the schema, and returns whether there is more to declare, because the profile has grown or the schema is known at last. */
     boolean refresh() {
         return !isCurrent() && analyze();
     }
@@ -48,11 +48,12 @@ final class Admission {
             return false;
         }
         Sources read = new Sources(database.views(), database.schema());
+        Sources earlier = sources;
         Profile before = profile;
         profile = before.plus(ProfileAnalyzer.analyze(context));
         publish(state.untilNanos);
         sources = read;
-        return !profile.equals(before);
+        return !profile.equals(before) || (earlier != null && earlier.schema == null);
     }
 
     synchronized void grant(Profile known, long untilNanos) {

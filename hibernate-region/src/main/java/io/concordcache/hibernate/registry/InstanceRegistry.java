@@ -77,7 +77,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
         var _ = admission.refresh();
         DaemonThreads.newThread("concord-hibernate-registry", this::run).start();
         awaitReading();
-        await(admission::isComplete, ACKNOWLEDGEMENT_WAIT);
+        await(() -> !isProbed() || admission.isComplete(), ACKNOWLEDGEMENT_WAIT);
     }
 
     private void run() {
@@ -111,32 +111,50 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
         if (store.store().outage() != null) {
             return Membership.RENEWAL;
         }
-        var _ = admission.refresh();
-        Profile profile = admission.profile();
-        Declaration own = new Declaration(
-                context.database().name(), context.settings().invalidateOnly() ? Profile.EMPTY : profile);
+        // An earlier declaration would lack the database's name, so that it would count as new and clear the regions.
+        boolean isProbed = isProbed();
         try {
-            for (int step = 0; step < STEPS_PER_ROUND && !isClosed; step++) {
-                Membership.Grant grant = membership.step(own, profile);
-                if (grant != null) {
-                    admission.grant(profile.minus(grant.pending()), grant.untilNanos());
-                    return grant.pending().isEmpty() ? Membership.RENEWAL : RETRY_DELAY;
-                }
-            }
-        } catch (RuntimeException e) {
-            if (e instanceof RequestRejectedException rejected && isLasting(rejected)) {
-                context.warnOnce("This instance cannot use the cache " + cacheName + " (" + rejected.reason()
-                        + "), so application versions that cache different data may read stale entries while they run side by side."
-                        + " Create that cache without bounds, and let the application read and write it");
-                admission.grant(profile, LeaseClock.nanos() + Membership.LEASE.toNanos());
-                return Membership.RENEWAL;
-            }
+            var _ = admission.refresh();
+            Profile profile = admission.profile();
+            return runSteps(membership, profile, isProbed ? profile : Profile.EMPTY) && isProbed
+                    ? Membership.RENEWAL
+                    : RETRY_DELAY;
+        } catch (RuntimeException | Error e) { // without this thread, commits would ignore later declarations
             LOG.debug("The registry {} is not available", cacheName, e);
             if (!(e instanceof StoreException) && !isClosed) {
                 context.warnOnce("Reads go to the database while this instance cannot update " + cacheName + ": " + e);
             }
         }
         return RETRY_DELAY;
+    }
+
+    private boolean isProbed() {
+        return context.database().baseline() != null;
+    }
+
+    /** Returns whether nothing remains to do until the next renewal. */
+    private boolean runSteps(Membership membership, Profile covered, Profile wanted) {
+        Declaration own = new Declaration(
+                context.database().name(), context.settings().invalidateOnly() ? Profile.EMPTY : wanted);
+        try {
+            for (int step = 0; step < STEPS_PER_ROUND && !isClosed; step++) {
+                Membership.Grant grant = membership.step(own, covered);
+                if (grant != null) {
+                    admission.grant(wanted.minus(grant.pending()), grant.untilNanos());
+                    return grant.pending().isEmpty();
+                }
+            }
+            return false;
+        } catch (RequestRejectedException e) {
+            if (!isLasting(e)) {
+                throw e;
+            }
+            context.warnOnce("This instance cannot use the cache " + cacheName + " (" + e.reason()
+                    + "), so application versions that cache different data may read stale entries while they run side by side."
+                    + " Create that cache without bounds, and let the application read and write it");
+            admission.grant(covered, LeaseClock.nanos() + Membership.LEASE.toNanos());
+            return true;
+        }
     }
 
     /** A store that was set up for a release without a registry may have no room or no permission for one. */
@@ -199,7 +217,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
     }
 
     private boolean isComplete() {
-        if (admission.refresh()) {
+        if (admission.refresh() && isProbed()) {
             await(admission::isComplete, ACKNOWLEDGEMENT_WAIT);
         }
         return admission.isComplete();

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * outside the reader's keys, whose version is the time of the evidence. Thread-safe.
  */
 final class Quarantine {
+    /** The key of the notice that follows the clear of a whole region. */
+    static final Bytes ANY_READER = KeyCodec.ofNotice("*");
+
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
     private static final Expiry NOTICE_EXPIRY = Expiry.after(Duration.ofDays(1).toMillis());
 
@@ -38,6 +41,7 @@ final class Quarantine {
     private static final long CLEAR_MILLIS = 2_000;
 
     private final RegionContext context;
+    private volatile long databaseChangedAt;
 
     Quarantine(RegionContext context) {
         this.context = context;
@@ -78,23 +82,33 @@ final class Quarantine {
     /** Posts the notices. Waits for the store. */
     void post(Collection<?> readers) {
         for (Object reader : readers) {
-            RegionHandle region = regionOf(reader);
-            if (region == null) {
-                continue;
-            }
-            Mutation notice = new Mutation.Put(Bytes.EMPTY, NOTICE_EXPIRY);
-            try {
-                context.store().execute(region, id -> new Command.Write(id, keyOf(reader), Condition.ANY, notice));
-            } catch (CacheException | StoreException e) {
-                LOG.debug("The other nodes were not told of a wrong hit in region {}", region.getName(), e);
+            if (regionOf(reader) instanceof RegionHandle region) {
+                post(region, keyOf(reader));
             }
         }
     }
 
-    /** Returns whether any node has found a wrong hit of the reader since a timestamp. */
+    void post(RegionHandle region, Bytes key) {
+        Mutation notice = new Mutation.Put(Bytes.EMPTY, NOTICE_EXPIRY);
+        try {
+            context.store().execute(region, id -> new Command.Write(id, key, Condition.ANY, notice));
+        } catch (CacheException | StoreException e) {
+            LOG.debug("The other nodes were not told of a wrong hit in region {}", region.getName(), e);
+        }
+    }
+
+    /** Takes a migration or failover as evidence against all readers. */
+    void onDatabaseChange() {
+        databaseChangedAt = context.store().now();
+    }
+
+    /** Returns whether any node has found a wrong hit of the reader, or a change of the database, since a timestamp. */
     boolean hasEvidenceSince(Object reader, long since) {
-        Entry notice = regionOf(reader) instanceof BaseRegion region ? region.entry(keyOf(reader)) : null;
-        return notice != null && Stamp.millis(notice.version()) + CLEAR_MILLIS >= Stamp.millis(since);
+        return since <= databaseChangedAt
+                || (regionOf(reader) instanceof BaseRegion region
+                        && ((region.entry(keyOf(reader)) instanceof Entry notice
+                                        && Stamp.millis(notice.version()) + CLEAR_MILLIS >= Stamp.millis(since))
+                                || (region.entry(ANY_READER) instanceof Entry change && change.version() >= since)));
     }
 
     /** Returns null without a query cache. */

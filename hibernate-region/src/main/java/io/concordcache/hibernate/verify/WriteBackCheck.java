@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.store.RegionHandle;
+import java.util.List;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.region.RegionContext;
@@ -159,6 +161,16 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         } else if (hit.isAssembled && Callers.isLockUpgrade()) {
             check(session, hit); // afterwards, the lock would pass for the transaction's own change
         }
+    }
+
+    @Override
+    public void distrustEarlierHits() {
+        quarantine.onDatabaseChange();
+    }
+
+    @Override
+    public void distrustEarlierHitsOfOthers(List<? extends RegionHandle> regions) {
+        regions.forEach(region -> quarantine.post(region, Quarantine.ANY_READER));
     }
 
     private void check(SharedSessionContractImplementor session, Hit hit) {

@@ -2,6 +2,12 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.hibernate.OutageStore;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Set;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.raft.core.Command;
@@ -31,6 +37,47 @@ class SingleNodeCheckTest extends TenantContract {
         SessionFactory instance = closeLater(new Databases().open(settings, Account.class));
         assertThat(balances(instance)).containsOnly(100);
         assertThat(hits(instance)).isTrue();
+    }
+
+    @Test
+    void theBackgroundThreadsSurviveAnError() {
+        Set<String> victims = ConcurrentHashMap.newKeySet();
+        victims.addAll(Set.of("concord-hibernate-check", "concord-hibernate-registry"));
+        OutageStore failing = new OutageStore(store());
+        failing.beforeExecute(_ -> {
+            if (victims.removeIf(Thread.currentThread().getName()::startsWith)) {
+                throw new OutOfMemoryError("simulated");
+            }
+        });
+
+        awaitHits(start(Map.of(PREFIX + "store", failing)), 100);
+        assertThat(victims).isEmpty();
+    }
+
+    @Test
+    void anInstanceThatMayCreateNoCacheHasHitsAndClearsAtEachStart() {
+        start().close();
+        for (String name : List.of(rosterName(), rosterName().replace("instances", "registry"))) {
+            store().execute(new ControlCommand.DestroyCache(store().cache(name).id()));
+        }
+        OutageStore secured = new OutageStore(store());
+        secured.beforeExecute(command -> {
+            if (command instanceof ControlCommand.CreateCache) {
+                throw new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "lacks role 'admin'");
+            }
+        });
+        SessionFactory first = start(Map.of(PREFIX + "store", secured));
+        first.inTransaction(session -> session.find(Account.class, 1L).balance++);
+        assertThat(balanceOnHit(first)).isEqualTo(101);
+        first.close();
+        elsewhere("update Account set balance = 5");
+
+        assertThat(balanceOnHit(start(Map.of(PREFIX + "store", secured)))).isEqualTo(5);
+    }
+
+    private static int balanceOnHit(SessionFactory instance) {
+        eventually().until(() -> hits(instance));
+        return balances(instance).getFirst();
     }
 
     @Test

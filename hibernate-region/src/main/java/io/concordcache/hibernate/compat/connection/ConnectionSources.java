@@ -1,5 +1,9 @@
 package io.concordcache.hibernate.compat.connection;
 
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.Collections;
+import java.util.Set;
 import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.hibernate.compat.reflect.SpringCoupling;
 import java.lang.reflect.Field;
@@ -26,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * @param unlisted the first class that may choose a database or schema; null if there is none
  * @param isRouter whether Spring's routing data source is known to choose
  * @param hasSpareConnections false if all callers get the same connection
+ * @param hasSeveralPools whether a listed wrapper has several targets, such as a primary and its replica
  */
-public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boolean hasSpareConnections) {
+public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boolean hasSpareConnections, boolean hasSeveralPools) {
     private static final int MAX_DEPTH = 16;
     private static final String SPRING = "org.springframework.jdbc.datasource.";
     private static final String SINGLE_CONNECTION = SPRING + "SingleConnectionDataSource";
@@ -105,25 +110,29 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
                 ? null
                 : services.getService(ConnectionProvider.class);
         if (provider == null) {
-            return new ConnectionSources(null, false, true);
+            return new ConnectionSources(null, false, true, false);
         }
         Class<?> type = Proxies.targetOf(provider).getClass();
         String unlisted = listedAncestor(type, PROVIDERS) == null ? type.getName() : null;
         DataSource source = dataSourceOf(provider);
         if (source == null) {
-            return new ConnectionSources(unlisted, false, true);
+            return new ConnectionSources(unlisted, false, true, false);
         }
         ConnectionSources ofSource = of(source);
         return new ConnectionSources(
                 unlisted == null ? ofSource.unlisted : unlisted,
                 isRouter(source, services),
-                ofSource.hasSpareConnections);
+                ofSource.hasSpareConnections, ofSource.hasSeveralPools);
     }
 
     /** Follows the wrappers of a data source. Does not recognize a router as such. */
     public static ConnectionSources of(DataSource source) {
-        List<Class<?>> ends = new ArrayList<>();
-        follow(source, 0, ends);
+        Set<Object> pools = Collections.newSetFromMap(new IdentityHashMap<>());
+        follow(source, 0, pools);
+        List<Class<?>> ends = pools.stream()
+                .<Class<?>>map(Object::getClass)
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
         return new ConnectionSources(
                 ends.stream()
                         .filter(end -> listedAncestor(end, POOLS_AND_DRIVERS) == null)
@@ -131,7 +140,7 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
                         .findFirst()
                         .orElse(null),
                 false,
-                ends.stream().noneMatch(end -> SINGLE_CONNECTION.equals(listedAncestor(end, POOLS_AND_DRIVERS))));
+                ends.stream().noneMatch(end -> SINGLE_CONNECTION.equals(listedAncestor(end, POOLS_AND_DRIVERS))), ends.size() > 1);
     }
 
     /** Returns whether connections may lead to different rows without Hibernate's knowledge. */
@@ -156,12 +165,12 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
         }
     }
 
-    /** Adds the classes at which the known wrappers end. */
-    private static void follow(Object source, int depth, List<Class<?>> ends) {
+    /** Adds the objects at which the known wrappers end. */
+    private static void follow(Object source, int depth, Set<Object> ends) {
         Object code = source instanceof Proxy ? Proxy.getInvocationHandler(source) : source;
         List<Object> targets = depth < MAX_DEPTH ? targetsOf(source, code) : List.of();
         if (targets.isEmpty()) {
-            ends.add(code.getClass());
+            ends.add(code);
         }
         targets.forEach(target -> follow(target, depth + 1, ends));
     }
