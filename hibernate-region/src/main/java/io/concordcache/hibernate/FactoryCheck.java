@@ -1,10 +1,10 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.check.CheckedCache;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.ConnectionChanges;

@@ -1,10 +1,5 @@
 package io.concordcache.hibernate.check;
 
-import java.util.function.Supplier;
-import java.util.function.Predicate;
-import java.util.Optional;
-import java.util.Map;
-import java.util.HashMap;
 import io.concordcache.hibernate.check.Demands.Demand;
 import io.concordcache.hibernate.compat.jdbc.BackgroundLoans;
 import io.concordcache.hibernate.config.DatabaseSettings;
@@ -24,13 +19,18 @@ import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +150,9 @@ public final class DatabaseCheck implements AutoCloseable {
     /** Returns null if the URL cannot prove that the session factory does not use the connection. */
     private @Nullable String urlOf(Connection connection) {
         try {
-            return probe.sources().hasSeveralPools() ? null : connection.getMetaData().getURL();
+            return probe.sources().hasSeveralPools()
+                    ? null
+                    : connection.getMetaData().getURL();
         } catch (SQLException | RuntimeException _) {
             return null;
         }
@@ -177,7 +179,8 @@ public final class DatabaseCheck implements AutoCloseable {
             if (watchesSwitches && SwitchStatements.maySwitch(sql) && !hasSwitched.get()) {
                 SqlSyntax syntax =
                         SqlSyntax.of(context.sessionFactory().getJdbcServices().getDialect());
-                Map<Integer, Optional<Object>> copies = new HashMap<>(); // the statement may be reused before it is judged
+                Map<Integer, Optional<Object>> copies =
+                        new HashMap<>(); // the statement may be reused before it is judged
                 IntFunction<@Nullable Object> copied = position -> copies.computeIfAbsent(
                                 position, _ -> Optional.ofNullable(parameters.apply(position)))
                         .orElse(null);

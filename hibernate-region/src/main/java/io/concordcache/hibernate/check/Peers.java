@@ -26,6 +26,10 @@ final class Peers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The servers write each denied attempt to their audit log. */
+    private static final long FORBIDDEN_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final long RENEWAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Receives the signals of other instances. Must not block. */
@@ -225,7 +229,9 @@ final class Peers implements AutoCloseable {
 
     private void onFailure(StoreException failure) {
         closeRoster();
-        dueNanos = System.nanoTime() + RETRY_NANOS;
+        boolean isForbidden = failure instanceof RequestRejectedException rejected
+                && rejected.reason() == RequestRejectedException.Reason.FORBIDDEN;
+        dueNanos = System.nanoTime() + (isForbidden ? FORBIDDEN_RETRY_NANOS : RETRY_NANOS);
         if (failure instanceof RequestRejectedException && !hasWarned && !isClosed) {
             hasWarned = true;
             LOG.warn(

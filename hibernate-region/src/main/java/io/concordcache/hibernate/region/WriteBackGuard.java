@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.store.RegionHandle;
 import java.util.List;
-import io.concordcache.hibernate.codec.RegionKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /** Follows the hits of entities and collections, so that no session writes a stale one back. Is called on the session's thread. */

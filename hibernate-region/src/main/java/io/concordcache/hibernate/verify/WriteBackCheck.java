@@ -1,17 +1,17 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.store.RegionHandle;
-import java.util.List;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.WriteBackGuard;
+import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionHits.FromEntry;
 import io.concordcache.hibernate.verify.SessionHits.FromResult;
 import io.concordcache.hibernate.verify.SessionHits.Hit;
+import java.util.List;
 import java.util.Objects;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.CollectionKey;

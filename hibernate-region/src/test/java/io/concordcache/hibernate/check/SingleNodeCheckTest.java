@@ -2,21 +2,21 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.hibernate.OutageStore;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import java.util.Set;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.OutageStore;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Condition;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,13 +2,10 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.hibernate.fixture.ListedProvider;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.CountDownLatch;
-import io.concordcache.hibernate.compat.jdbc.ReplicaSplitter;
 import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.ConcordDataSource;
+import io.concordcache.hibernate.compat.jdbc.ReplicaSplitter;
 import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -19,8 +16,11 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
+import org.hibernate.fixture.ListedProvider;
 import org.junit.jupiter.api.Test;
 
 /** W9, and what needs no particular database. */

@@ -1,9 +1,5 @@
 package io.concordcache.hibernate.compat.connection;
 
-import java.util.Comparator;
-import java.util.IdentityHashMap;
-import java.util.Collections;
-import java.util.Set;
 import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.hibernate.compat.reflect.SpringCoupling;
 import java.lang.reflect.Field;
@@ -12,7 +8,11 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.CommonDataSource;
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param hasSpareConnections false if all callers get the same connection
  * @param hasSeveralPools whether a listed wrapper has several targets, such as a primary and its replica
  */
-public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boolean hasSpareConnections, boolean hasSeveralPools) {
+public record ConnectionSources(
+        @Nullable String unlisted, boolean isRouter, boolean hasSpareConnections, boolean hasSeveralPools) {
     private static final int MAX_DEPTH = 16;
     private static final String SPRING = "org.springframework.jdbc.datasource.";
     private static final String SINGLE_CONNECTION = SPRING + "SingleConnectionDataSource";
@@ -122,7 +123,8 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
         return new ConnectionSources(
                 unlisted == null ? ofSource.unlisted : unlisted,
                 isRouter(source, services),
-                ofSource.hasSpareConnections, ofSource.hasSeveralPools);
+                ofSource.hasSpareConnections,
+                ofSource.hasSeveralPools);
     }
 
     /** Follows the wrappers of a data source. Does not recognize a router as such. */
@@ -140,7 +142,8 @@ public record ConnectionSources(@Nullable String unlisted, boolean isRouter, boo
                         .findFirst()
                         .orElse(null),
                 false,
-                ends.stream().noneMatch(end -> SINGLE_CONNECTION.equals(listedAncestor(end, POOLS_AND_DRIVERS))), ends.size() > 1);
+                ends.stream().noneMatch(end -> SINGLE_CONNECTION.equals(listedAncestor(end, POOLS_AND_DRIVERS))),
+                ends.size() > 1);
     }
 
     /** Returns whether connections may lead to different rows without Hibernate's knowledge. */
