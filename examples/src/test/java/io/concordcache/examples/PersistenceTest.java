@@ -120,13 +120,13 @@ class PersistenceTest {
         try (SessionFactory factory = start(manager)) {
             readsWhatWasWrittenFromTheCache(factory);
             cache.put("k", "v");
+            try (SessionFactory second = start(manager)) {
+                second.inSession(session ->
+                        assertThat(session.find(Country.class, "fr").name).isEqualTo("France"));
+                assertThat(second.getStatistics().getSecondLevelCacheHitCount()).isEqualTo(1);
+            }
         }
         assertThat(cache.get("k")).isEqualTo("v");
-        try (SessionFactory again = start(manager)) {
-            again.inSession(session ->
-                    assertThat(session.find(Country.class, "fr").name).isEqualTo("France"));
-            assertThat(again.getStatistics().getSecondLevelCacheHitCount()).isEqualTo(1);
-        }
         manager.close();
         assertThatThrownBy(() -> start(manager)).rootCause().hasMessageContaining("closed");
     }

@@ -52,7 +52,7 @@ public enum MissReason {
     CLEARED_PLAIN_SQL(
             Threshold.DOMINANT,
             "Changes to a table that sql-changes watches clear most entries before they are used. Do not cache this entity or collection."),
-    CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes outside Hibernate."),
+    CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes by other programs."),
     /** The outage is over by then. */
     CLEARED_OUTAGE,
     /** Also counts the suspension that follows. The warning in the log has the advice. */
