@@ -168,7 +168,13 @@ final class StateComparison {
 
     /** Returns false for a class without {@code equals}. */
     private boolean equalsItsCopy(Type type, Object value, Object state) {
-        return type.isEqual(value, assemble(type, marshaller.unmarshal(marshaller.marshal(state))));
+        return type.isEqual(value, assembleCopy(type, state));
+    }
+
+    /** Returns the value that a hit would have. */
+    @Nullable
+    Object assembleCopy(Type type, Object state) {
+        return assemble(type, marshaller.unmarshal(marshaller.marshal(state)));
     }
 
     private @Nullable Object assemble(Type type, @Nullable Object state) {

@@ -132,15 +132,26 @@ sealed interface StoredPart {
                 return Match.of(state == null && isEmpty);
             }
             Object served = type.assemble((Serializable) state, row.session(), null);
-            Object[] cached = type.getPropertyValues(served, row.session());
-            Object[] loaded = type.getPropertyValues(
-                    type.replacePropertyValues(
-                            type.deepCopy(served, row.session().getFactory()),
-                            parts.stream()
-                                    .<@Nullable Object>map(row::domainValue)
-                                    .toArray(),
-                            row.session()),
+            Object loaded = type.replacePropertyValues(
+                    type.deepCopy(served, row.session().getFactory()),
+                    parts.stream().<@Nullable Object>map(row::domainValue).toArray(),
                     row.session());
+            Match match = compareValues(served, loaded, row);
+            if (match != Match.DIFFERENT) {
+                return match;
+            }
+            // The columns of a copy may differ from the original's, or even from those of another copy.
+            Object loadedState = type.disassemble(loaded, row.session(), null);
+            Object copy = row.comparison.assembleCopy(type, loadedState);
+            Object other = row.comparison.assembleCopy(type, loadedState);
+            return copy != null && other != null && compareValues(copy, other, row) == Match.SAME
+                    ? compareValues(served, copy, row)
+                    : Match.UNKNOWN;
+        }
+
+        private Match compareValues(Object one, Object other, Row row) {
+            Object[] cached = type.getPropertyValues(one, row.session());
+            Object[] loaded = type.getPropertyValues(other, row.session());
             Type[] types = type.getSubtypes();
             return Match.ofAll(
                     types.length,
