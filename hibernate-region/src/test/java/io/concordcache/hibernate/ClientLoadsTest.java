@@ -94,11 +94,7 @@ class ClientLoadsTest {
     }
 
     private void renameOutside() {
-        other.inTransaction(session -> session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Item set name = 'outside'");
-            }
-        }));
+        other.inTransaction(session -> Databases.updateUnseen(session, "update Item set name = 'outside'"));
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.jdbc.DriverConnections;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.UUID;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
@@ -26,6 +29,15 @@ public final class Databases {
         long before = factory.getStatistics().getPrepareStatementCount();
         work.run();
         return factory.getStatistics().getPrepareStatementCount() - before;
+    }
+
+    /** Writes in the session's transaction, but below the JDBC observer, so that the cache becomes stale. */
+    public static void updateUnseen(Session session, String sql) {
+        session.doWork(connection -> {
+            try (Statement statement = DriverConnections.of(connection).createStatement()) {
+                statement.executeUpdate(sql);
+            }
+        });
     }
 
     /** Returns whether a statement compares hits with their rows before they are written. */

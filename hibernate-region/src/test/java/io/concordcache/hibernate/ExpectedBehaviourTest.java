@@ -8,6 +8,7 @@ import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.jdbc.DriverConnections;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -203,11 +204,7 @@ class ExpectedBehaviourTest {
     }
 
     private static void assertRefreshOverwrites(SessionFactory factory) {
-        factory.inTransaction(session -> session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Product set name = 'outside'");
-            }
-        }));
+        factory.inTransaction(session -> Databases.updateUnseen(session, "update Product set name = 'outside'"));
         assertThat(name(factory, 1)).isEqualTo("tea");
         factory.inSession(session -> {
             session.setCacheMode(CacheMode.REFRESH);
@@ -302,7 +299,8 @@ class ExpectedBehaviourTest {
             session.persist(product);
             session.flush();
             // Simulates a trigger, which neither Hibernate nor the cache sees.
-            try (Statement statement = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session)
+            try (Statement statement = DriverConnections.of(
+                            ConnectionObserver.connectionOf((SharedSessionContractImplementor) session))
                     .createStatement()) {
                 statement.executeUpdate("update Product set name = 'green tea' where id = 1");
             } catch (SQLException e) {

@@ -37,11 +37,11 @@ class MisplacedSettingsTest {
         List<String> warnings = warnings(Map.of(
                 "concord.servers", "127.0.0.1:7800, 127.0.0.1:7801",
                 "concord.caches.a&b.max-entries", "5",
-                "concord.hibernate.verify", "1%"));
+                "concord.hibernate.lock-timeout", "90s"));
 
         assertThat(warnings).hasSize(1);
         List<String> lines = warnings.get(0).lines().toList();
-        assertThat(lines.get(1)).isEqualTo("hibernate.cache.concord.verify=1%");
+        assertThat(lines.get(1)).isEqualTo("hibernate.cache.concord.lock-timeout=90s");
         URI uri = URI.create(lines.get(2).substring("hibernate.cache.concord.uri=".length()));
         assertThat(new SettingsLoader(Map.of(), Map.of())
                         .load(uri, getClass().getClassLoader(), null)
@@ -68,15 +68,15 @@ class MisplacedSettingsTest {
     @Test
     void aNamedStoreDoesNotHideThem() {
         assertThat(warnings(Map.of(
-                        "concord.hibernate.verify",
-                        "1%",
+                        "concord.hibernate.lock-timeout",
+                        "90s",
                         "concord.caches.default.time-to-live",
                         "7m",
                         STORE_URI,
                         "concord:local?operation-timeout=9s")))
                 .singleElement()
                 .asString()
-                .contains("hibernate.cache.concord.verify=1%", "<your URI>&caches.default.time-to-live=7m");
+                .contains("hibernate.cache.concord.lock-timeout=90s", "<your URI>&caches.default.time-to-live=7m");
     }
 
     @Test

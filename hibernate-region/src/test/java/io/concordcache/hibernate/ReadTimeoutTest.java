@@ -121,11 +121,7 @@ class ReadTimeoutTest {
     void anEntryIsAMissWhileItsReplacementIsOverdue() {
         SessionFactory writer = factories.get(0);
         writer.inTransaction(session -> session.persist(new Item(3, "old")));
-        writer.inTransaction(session -> session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Item set name = 'new' where id = 3");
-            }
-        }));
+        writer.inTransaction(session -> Databases.updateUnseen(session, "update Item set name = 'new' where id = 3"));
         CacheStore stalledWrites = (CacheStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {CacheStore.class},

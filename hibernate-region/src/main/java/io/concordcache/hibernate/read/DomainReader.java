@@ -240,7 +240,8 @@ public final class DomainReader {
         }
         EntityPersister entity = key.entity();
         boolean isWorthServing = walk.isFree()
-                || (statements <= (mayCostACheck(role, session, key) ? 0 : 1) && new PendingLoads(session, key).isAlone())
+                || (statements <= (mayCostACheck(role, session, key) ? 0 : 1)
+                        && new PendingLoads(session, key).isAlone())
                 || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
         return isWorthServing ? null : walk.missReason(MissReason.BYPASSED_COST);
     }

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.contract.Model.Author;
 import io.concordcache.hibernate.contract.Model.Book;
 import io.concordcache.hibernate.contract.Model.Comic;
@@ -209,11 +210,7 @@ class AccessContractTest extends Contract {
     }
 
     private static void changeOutside(Session session, String title) {
-        session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Book set title = '" + title + "'");
-            }
-        });
+        Databases.updateUnseen(session, "update Book set title = '" + title + "'");
     }
 
     @Test

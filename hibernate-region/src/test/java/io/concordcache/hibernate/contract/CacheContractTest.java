@@ -2,6 +2,7 @@ package io.concordcache.hibernate.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.contract.Model.Author;
 import io.concordcache.hibernate.contract.Model.Book;
 import io.concordcache.hibernate.contract.Model.Plain;
@@ -97,11 +98,7 @@ class CacheContractTest extends Contract {
     }
 
     private void updateOutside(String sql) {
-        write(session -> session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate(sql);
-            }
-        }));
+        write(session -> Databases.updateUnseen(session, sql));
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.contract.Model.Author;
 import io.concordcache.hibernate.contract.Model.Book;
 import io.concordcache.hibernate.contract.Model.Plain;
@@ -138,11 +139,7 @@ class QueriesContractTest extends Contract {
     @Test
     void queriesHonourCacheModes() {
         result(QueriesContractTest::titles);
-        write(session -> session.doWork(connection -> {
-            try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Book set title = 'outside'");
-            }
-        }));
+        write(session -> Databases.updateUnseen(session, "update Book set title = 'outside'"));
         assertThat(result(QueriesContractTest::titles)).startsWith("title 1");
         assertThat(result(session -> titles(session).setCacheMode(CacheMode.IGNORE)))
                 .startsWith("outside");

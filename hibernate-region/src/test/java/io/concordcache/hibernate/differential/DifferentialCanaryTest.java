@@ -20,6 +20,7 @@ import io.concordcache.raft.local.LocalStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +49,7 @@ class DifferentialCanaryTest {
         OTHER_ENTITY_ON_THE_TABLE(Model.SHARED_TABLE, 0),
         INVERSE_MANY_TO_MANY(Model.MANY_TO_MANY, 2),
         INVERSE_ONE_TO_MANY(Model.ONE_TO_MANY, 0),
-        HIDDEN_TARGETS(Model.DELETED_TARGETS, 13),
+        HIDDEN_TARGETS(Model.DELETED_TARGETS, 53),
         SUBQUERIES(Model.FORMULAS, 0),
         CASCADES(Model.CASCADES, 5),
         SCHEMA_CASCADES(Model.SCHEMA_CASCADE, 3),
@@ -117,9 +118,13 @@ class DifferentialCanaryTest {
 
     private static Optional<String> findDifference(Canary canary, Map<String, ?> settings, Consumer<Comparison> setup)
             throws ReflectiveOperationException {
+        Map<String, Object> all = new HashMap<>(settings);
+        if (canary == Canary.UNIQUE_KEYS) { // its hits save no select, so a transaction that must check them takes none
+            all.put("hibernate.cache.concord.sole-writer", "true");
+        }
         try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 Comparison comparison = new Comparison(
-                        canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), settings)) {
+                        canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), all)) {
             for (SessionFactory node : comparison.nodes()) {
                 disable(
                         canary,
@@ -151,10 +156,21 @@ class DifferentialCanaryTest {
                 field(graph, "mappedCascades").set(graph, List.of());
                 DatabaseProbe database = context.database();
                 Object known = field(database, "known").get(database);
+                DatabaseSchema schema = database.schema();
                 field(known, "schema")
                         .set(
                                 known,
-                                new DatabaseSchema(List.of(), database.schema().columns(), Set.of()));
+                                new DatabaseSchema(
+                                        List.of(),
+                                        schema.columns(),
+                                        Set.of(),
+                                        Set.of(),
+                                        Map.of(),
+                                        Set.of(),
+                                        Map.of(),
+                                        Set.of(),
+                                        Map.of(),
+                                        schema.writes()));
             }
             case QUERY_SPACES -> graph.querySpacesOf("charge").remove("Invoice");
             case SHARED_BY_TENANTS ->

@@ -66,12 +66,14 @@ class PostgresqlDifferentialTest extends DifferentialContract {
     @Test
     void twoUrlsOfOneDatabaseShareValuesButTwoDatabasesDoNot() {
         String url = createDatabase();
+        // A later grant would change the fingerprint, and so clear the cache.
+        execute(
+                server.adminUrl(url),
+                "create user reader; alter default privileges for role app grant select on tables to reader");
         try (LocalStore store = new LocalStore(System::currentTimeMillis);
                 SessionFactory first = open(store, url);
                 SessionFactory other = open(store, createDatabase())) {
-            execute(
-                    server.adminUrl(url),
-                    "create user reader; grant select on Forum to reader; insert into Forum (id, amount) values (1, 1)");
+            execute(url, "insert into Forum (id, amount) values (1, 1)");
             assertThat(find(first)).isNotNull();
             assertThat(find(other)).isNull();
             try (SessionFactory sameDatabase = open(

@@ -10,6 +10,7 @@ import io.concordcache.raft.store.adapter.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /** Stands for a cluster whose writes and probes hang, without ever timing out. Its reads go on, as they do under a read lease. */
@@ -20,7 +21,7 @@ final class HangingStore extends ForwardingStore {
     private volatile CompletableFuture<Void> replays = CompletableFuture.completedFuture(null);
     private volatile Thread holder;
     private volatile String outage;
-    private volatile Runnable listener = () -> {};
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     HangingStore(CacheStore store) {
         super(store);
@@ -57,13 +58,13 @@ final class HangingStore extends ForwardingStore {
         outage = null;
         resumed.complete(null);
         replays.complete(null);
-        listener.run();
+        listeners.forEach(Runnable::run);
     }
 
     @Override
     public Subscription onOutageChange(Runnable onChange) {
-        listener = onChange;
-        return () -> {};
+        listeners.add(onChange);
+        return () -> listeners.remove(onChange);
     }
 
     @Override
