@@ -155,6 +155,7 @@ class ClientLoadsTest {
     @Test
     void regionsFollowAServerOnAnOlderDirectory(@TempDir Path root) throws IOException {
         queryUntilAllIsCached();
+        other.close(); // it cannot leave the registry once its member has stopped, and the next test would wait for it
         Member server = cluster.members().get(0);
         Path data = cluster.directory(server.id());
         cluster.stop(server.id());
