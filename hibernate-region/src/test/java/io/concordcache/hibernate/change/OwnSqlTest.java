@@ -101,9 +101,10 @@ class OwnSqlTest extends ChangeFixture {
     @Test
     void theNextTransactionSeesTheCommit() {
         startWarm(Map.of());
+        product(3).caches("saw");
         app.inTransaction(session -> work(session, MOVE));
         app.inTransaction(this::assertMoved);
-        productsOf(3).stillHits("[saw]");
+        product(3).stillHits("saw"); // the statement does not name the former category, so all collections are cleared
         SqlChanges.of(app).awaitVisible();
         product(1).caches("mate");
     }

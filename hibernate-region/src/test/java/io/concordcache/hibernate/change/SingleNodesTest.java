@@ -10,10 +10,12 @@ import jakarta.persistence.Id;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Version;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,18 @@ class SingleNodesTest extends ChangeFixture {
 
     private static void deposit(SessionFactory instance) {
         instance.inTransaction(session -> session.find(Account.class, 1L).balance++);
+    }
+
+    /** Uses an unobserved connection, so that the other nodes learn as little of it as if they were in other JVMs. */
+    private void depositUnobserved() {
+        try (Connection connection = DriverManager.getConnection(url);
+                Session session = app.withOptions().connection(connection).openSession()) {
+            session.beginTransaction();
+            session.find(Account.class, 1L).balance++;
+            session.getTransaction().commit();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private Read balance() {
@@ -119,7 +133,7 @@ class SingleNodesTest extends ChangeFixture {
             try (SessionFactory other = start(newNode(), "500ms")) {
                 balance().in(other).caches(String.valueOf(deposits));
 
-                deposit(app);
+                depositUnobserved();
                 SqlChanges.of(app).awaitVisible();
 
                 balance().in(other).caches(String.valueOf(deposits + 1));
@@ -134,7 +148,7 @@ class SingleNodesTest extends ChangeFixture {
         SessionFactory other = start(newNode(), "1m");
         balance().in(other).caches("0");
 
-        deposit(app);
+        depositUnobserved();
 
         assertThat(balance().get()).isEqualTo("1");
         balance().in(other).stillHits("0");

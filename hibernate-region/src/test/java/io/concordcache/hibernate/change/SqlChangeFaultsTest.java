@@ -145,7 +145,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
     }
 
     @Test
-    void aRestartKeepsTheCacheAndAppliesWhatItMissed() {
+    void aRestartOfTheOnlyInstanceServesNothingThatItMissed() {
         startShop(Map.of());
         product(1).caches("tea");
         product(2).caches("rice");
@@ -153,7 +153,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
         sql(RENAME);
         app = open(Map.of(), Shop.CATALOG);
         product(1).caches("mate");
-        product(2).stillHits("rice");
+        product(2).caches("rice");
     }
 
     private long plainSqlClears() {
