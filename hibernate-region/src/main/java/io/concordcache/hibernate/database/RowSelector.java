@@ -38,7 +38,7 @@ public final class RowSelector {
     public static final int MAX_ROWS = 10_000;
 
     /** MySQL's error for a table that the application's {@code lock tables} does not name. */
-    private static final int TABLE_NOT_LOCKED = 1100;
+    public static final int TABLE_NOT_LOCKED = 1100;
 
     private static final Logger LOG = LoggerFactory.getLogger(RowSelector.class);
 

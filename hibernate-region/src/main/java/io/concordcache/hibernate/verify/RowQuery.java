@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.database.RowSelector;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
@@ -40,7 +42,7 @@ final class RowQuery {
         private final List<Map<SelectableMapping, @Nullable Object>> rows = new ArrayList<>();
         private boolean mayLackRows;
 
-        /** Returns null if the database has returned a key in another spelling, which may be this one. */
+        /** Returns null if a table could not be read, or the database has returned a key in another spelling, which may be this one. */
         @Nullable
         List<Map<SelectableMapping, @Nullable Object>> rows() {
             return mayLackRows ? null : rows;
@@ -121,17 +123,33 @@ final class RowQuery {
         if (parts.isEmpty()) {
             return;
         }
-        String sql = sql();
+        if (!run(sql(), parts)) {
+            for (Part part : parts) {
+                String table = part.table.name();
+                String sql = "select " + columns(part, table) + " from " + table + " where " + condition(part, table);
+                if (!run(sql, List.of(part))) { // then the application cannot write it either
+                    part.rows.values().forEach(each -> each.mayLackRows = true);
+                }
+            }
+        }
+    }
+
+    /** Returns false if the application's {@code lock tables} does not name a table or alias of the statement. */
+    private boolean run(String sql, List<Part> selected) {
         JdbcCoordinator jdbc = session.getJdbcCoordinator();
         PreparedStatement statement = jdbc.getStatementPreparer().prepareQueryStatement(sql, false, null);
         try {
-            bind(statement);
+            bind(statement, selected);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    read(rows);
+                    read(rows, selected);
                 }
             }
+            return true;
         } catch (SQLException e) {
+            if (e.getErrorCode() == RowSelector.TABLE_NOT_LOCKED && dialect instanceof MySQLDialect) {
+                return false;
+            }
             throw session.getJdbcServices()
                     .getSqlExceptionHelper()
                     .convert(e, "cannot compare cached state with the database before writing it", sql);
@@ -144,9 +162,7 @@ final class RowQuery {
     private String sql() {
         StringJoiner select = new StringJoiner(",", "select ", " from ");
         for (int i = 0; i < parts.size(); i++) {
-            String alias = "c" + i;
-            parts.get(i).table.key().forEach(column -> select.add(alias + "." + column));
-            parts.get(i).table.columns().forEach(column -> select.add(ModelInternals.readExpression(column, alias)));
+            select.add(columns(parts.get(i), "c" + i));
         }
         if (parts.size() == 1) {
             return select + parts.getFirst().table.name() + " c0 where " + condition(parts.getFirst(), "c0");
@@ -163,6 +179,13 @@ final class RowQuery {
         return sql.toString();
     }
 
+    private static String columns(Part part, String alias) {
+        StringJoiner columns = new StringJoiner(",");
+        part.table.key().forEach(column -> columns.add(alias + "." + column));
+        part.table.columns().forEach(column -> columns.add(ModelInternals.readExpression(column, alias)));
+        return columns.toString();
+    }
+
     private static String condition(Part part, String alias) {
         List<String> key = part.table.key();
         int count = part.rows.size();
@@ -174,9 +197,9 @@ final class RowQuery {
     }
 
     @SuppressWarnings("unchecked") // the key's mapping has produced the values
-    private void bind(PreparedStatement statement) throws SQLException {
+    private void bind(PreparedStatement statement, List<Part> selected) throws SQLException {
         int position = 1;
-        for (Part part : parts) {
+        for (Part part : selected) {
             for (Result row : part.rows.values()) {
                 for (int i = 0; i < row.key.size(); i++) {
                     ((ValueBinder<@Nullable Object>) part.keyTypes.get(i).getJdbcValueBinder())
@@ -186,9 +209,9 @@ final class RowQuery {
         }
     }
 
-    private void read(ResultSet rows) {
+    private void read(ResultSet rows, List<Part> selected) {
         int position = 1;
-        for (Part part : parts) {
+        for (Part part : selected) {
             List<@Nullable Object> key = new ArrayList<>();
             for (JdbcMapping type : part.keyTypes) {
                 key.add(extract(rows, position++, type));

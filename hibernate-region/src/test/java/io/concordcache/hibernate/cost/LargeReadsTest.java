@@ -33,7 +33,6 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -475,11 +474,7 @@ class LargeReadsTest {
             session.doWork(connection -> {});
             parts(session, ROWS - 99, ROWS).list();
             session.clear();
-            session.doWork(connection -> {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("update Part set label = 'new'");
-                }
-            });
+            Databases.updateUnseen(session, "update Part set label = 'new'");
             parts(session, 1, ROWS).list();
             alter(PARTS, 2 * ROWS, CacheDefinition.UNBOUNDED); // so that the store keeps what it gets
         });
