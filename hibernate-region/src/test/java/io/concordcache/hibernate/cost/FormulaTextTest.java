@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.cost;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import jakarta.persistence.Entity;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -102,11 +104,12 @@ class FormulaTextTest extends FamilyFixture {
         }
     }
 
+    /** It gets no hits, because its select might write anything. */
     @Test
-    void unreadableTextDependsOnAllTables() {
+    void unreadableTextIsNeverStale() {
         open(UnreadableParent.class, Child.class);
-        assertReads(UnreadableParent.class, "0");
+        write(session -> assertThat(session.find(UnreadableParent.class, 1L)).hasToString("0"));
         write(session -> session.persist(first(new Child())));
-        assertReads(UnreadableParent.class, "1");
+        write(session -> assertThat(session.find(UnreadableParent.class, 1L)).hasToString("1"));
     }
 }

@@ -17,6 +17,7 @@ import org.hibernate.Session;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.PartitionKey;
 import org.junit.jupiter.api.Test;
 
 /** The state that a session has loaded gives a row's keys only while it matches the database. */
@@ -175,6 +176,11 @@ class LoadedStateTest extends FamilyFixture {
         @ManyToOne(fetch = FetchType.LAZY)
         @JoinColumn(updatable = false)
         SortingParent parent;
+
+        /** Puts the parent into the condition of each update, which makes it certain. */
+        @PartitionKey
+        @Column(name = "parent_id", insertable = false, updatable = false)
+        long parentId;
 
         String note;
     }
