@@ -418,6 +418,8 @@ public final class DatabaseCheck implements AutoCloseable {
                 demands.suspend();
                 probe.distrustCatalog();
                 if (!round.contains(Demand.REREAD)) {
+                    LOG.info(
+                            "The database has been migrated, altered or replaced, so the second-level cache is cleared");
                     cache.onForeignChange();
                     round.add(Demand.REPORT_CHANGE);
                 }

@@ -80,13 +80,21 @@ public final class Connections {
     public static <T> T runInOpenTransaction(SessionFactoryImplementor factory, Work<T> work) throws SQLException {
         JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
         Connection connection = access.obtainConnection();
+        try {
+            return asConcord(connection, work);
+        } finally {
+            access.releaseConnection(connection);
+        }
+    }
+
+    /** Runs work that changes no cached data, so that the JDBC observer ignores its statements. */
+    public static <T> T asConcord(Connection connection, Work<T> work) throws SQLException {
         Object author = StatementAuthor.get();
         StatementAuthor.set(StatementAuthor.CONCORD);
         try {
             return work.execute(connection);
         } finally {
             StatementAuthor.set(author);
-            access.releaseConnection(connection);
         }
     }
 

@@ -88,7 +88,7 @@ final class ReservedConnection implements AutoCloseable {
     <T> T run(Connections.Work<T> work) throws SQLException {
         boolean isReusable = false;
         try {
-            T result = work.execute(open());
+            T result = Connections.asConcord(open(), work);
             isReusable = true;
             return result;
         } catch (SQLException e) {

@@ -142,6 +142,25 @@ class JdbcWritesTest {
                 }));
     }
 
+    @Test
+    void theStartOfAnInstanceWithTheOutboxLeaseKeepsTheCache() throws IOException {
+        Cluster.run(
+                StoreRole.CLIENT,
+                Shop.application(url)
+                        .withPropertyValues(
+                                "spring.jpa.hibernate.ddl-auto=update",
+                                "spring.jpa.properties.hibernate.cache.concord.on-unavailable=outbox",
+                                "spring.jpa.properties.hibernate.cache.concord.outbox-lease=all"),
+                application -> application.run(first -> {
+                    Shop reader = new Shop(first);
+                    reader.awaitHit(price(1), 10);
+                    application.run(second -> {
+                        assertThat(second).hasNotFailed();
+                        assertThat(reader.hits(price(1), 10)).isTrue();
+                    });
+                }));
+    }
+
     private static ApplicationContextRunner withScript(ApplicationContextRunner application, Path script) {
         return application.withPropertyValues(
                 "spring.sql.init.mode=always", "spring.sql.init.data-locations=" + script.toUri());
