@@ -19,8 +19,13 @@ import org.slf4j.LoggerFactory;
 
 /** Reads the {@link Fingerprint} of a database with the rights of an ordinary user. A part that the database refuses is left out. */
 public enum FingerprintReader {
+    /** Crash recovery keeps the postmaster, but resets the statistics. Before version 15, reading those waits for a collector. */
     POSTGRESQL(
-            "select extract(epoch from pg_catalog.pg_postmaster_start_time())::text where not pg_catalog.pg_is_in_recovery()",
+            """
+            select concat_ws('/', extract(epoch from pg_catalog.pg_postmaster_start_time()),
+              (select extract(epoch from stats_reset) from pg_catalog.pg_stat_archiver
+                where current_setting('server_version_num')::int >= 150000))
+            where not pg_catalog.pg_is_in_recovery()""",
             """
             select format('%I.%I', n.nspname, c.relname), a.attname
             from pg_catalog.pg_attribute a

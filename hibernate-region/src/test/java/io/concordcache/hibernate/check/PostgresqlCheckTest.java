@@ -1,11 +1,20 @@
 package io.concordcache.hibernate.check;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.database.FingerprintReader;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 @Tag("system")
 class PostgresqlCheckTest extends ServerCheckContract {
@@ -31,5 +40,27 @@ class PostgresqlCheckTest extends ServerCheckContract {
                 "create table other.Account (id bigint primary key, balance int)",
                 "insert into other.Account values (1, 7)");
         return "select set_config('search_path', 'other', true)";
+    }
+
+    /** The postmaster survives the death of a backend, and recovers without the commits that were not flushed. */
+    @Test
+    void crashRecoveryCountsAsANewPrimary(@TempDir Path directory) throws Exception {
+        String own = closeLater(new PostgresqlServer(directory)).createDatabase();
+        String before;
+        try (Connection connection = DriverManager.getConnection(own)) {
+            before = FingerprintReader.POSTGRESQL.primary(connection);
+            assertThat(primaryOf(own)).isNotNull().isEqualTo(before);
+            ProcessHandle backend = ProcessHandle.of(
+                            connection.unwrap(PGConnection.class).getBackendPID())
+                    .orElseThrow();
+            assertThat(backend.destroyForcibly()).isTrue();
+        }
+        eventually().ignoreExceptions().until(() -> !primaryOf(own).equals(before));
+    }
+
+    private static String primaryOf(String url) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            return FingerprintReader.POSTGRESQL.primary(connection);
+        }
     }
 }
