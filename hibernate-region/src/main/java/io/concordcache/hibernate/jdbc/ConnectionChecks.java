@@ -5,8 +5,11 @@ import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reports one borrowed connection to the checks of the caches on its database. Confined to the connection's thread. */
@@ -20,6 +23,9 @@ final class ConnectionChecks {
     private boolean isInTransaction;
     private boolean mayHaveWritten;
     private long catalogVersion;
+
+    /** For each cache with JTA, the version of its catalog before the first statement that has no answer yet. */
+    private final Map<Subscriber, Long> jtaVersions = new HashMap<>(0);
 
     ConnectionChecks(Audience audience, Connection target) {
         this.audience = audience;
@@ -63,11 +69,24 @@ final class ConnectionChecks {
         for (CheckedConnection each : checked()) {
             each.beforeStatement(sql, parameters::get);
         }
+        for (Subscriber subscriber : audience.subscribers()) {
+            if (subscriber.jta() != null && !checked().isEmpty() && subscriber.check() instanceof DatabaseCheck check) {
+                jtaVersions.putIfAbsent(subscriber, check.catalogVersion());
+            }
+        }
     }
 
-    void afterAnswer(@Nullable Object result) {
+    void afterAnswer(@Nullable Object result) throws SQLException {
         mayHaveWritten |= !(result instanceof ResultSet);
         checked().forEach(CheckedConnection::afterAnswer);
+        if (!jtaVersions.isEmpty() && !(result instanceof ResultSet)) {
+            for (Map.Entry<Subscriber, Long> each : jtaVersions.entrySet()) {
+                if (JtaWrites.current(each.getKey()) instanceof JtaWrites jta) {
+                    jta.onWrite(each.getKey(), each.getValue());
+                }
+            }
+        }
+        jtaVersions.clear();
     }
 
     /** Ends a transaction. Returns whether it may have written through a cascade or trigger that was not known then. */

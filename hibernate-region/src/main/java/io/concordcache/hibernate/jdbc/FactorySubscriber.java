@@ -11,6 +11,7 @@ import io.concordcache.hibernate.write.WriteTranslator;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Consumer;
+import org.hibernate.cache.CacheException;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
@@ -23,6 +24,7 @@ public final class FactorySubscriber implements Subscriber {
     private final DatabaseCheck check;
     private final StoreConnection store;
     private final Scope scope;
+    private final boolean usesJta;
     private final @Nullable JtaPlatform jta;
 
     public FactorySubscriber(RegionContext context, WriteTranslator translator, DatabaseCheck check) {
@@ -32,11 +34,20 @@ public final class FactorySubscriber implements Subscriber {
         store = context.store();
         scope = new Scope(store.store(), context.qualify(""));
         JtaPlatform platform = context.sessionFactory().getServiceRegistry().getService(JtaPlatform.class);
-        boolean usesJta = context.sessionFactory()
+        usesJta = context.sessionFactory()
                 .getServiceRegistry()
                 .requireService(TransactionCoordinatorBuilder.class)
                 .isJta();
-        jta = usesJta ? platform : null;
+        jta = usesJta || hasManager(platform) ? platform : null;
+    }
+
+    /** JDBC code can use JTA although Hibernate does not. Hibernate may then have guessed the platform from the class path. */
+    private static boolean hasManager(@Nullable JtaPlatform platform) {
+        try {
+            return platform != null && platform.retrieveTransactionManager() != null;
+        } catch (RuntimeException | LinkageError _) {
+            return false;
+        }
     }
 
     @Override
@@ -98,6 +109,10 @@ public final class FactorySubscriber implements Subscriber {
 
     @Override
     public void inJtaTransaction(Consumer<Connection> work) throws SQLException {
+        if (!usesJta) {
+            throw new CacheException(
+                    "the second-level cache is unavailable, and a resource-local persistence unit cannot write its outbox in a JTA transaction; retry later");
+        }
         JdbcConnectionAccess pool = context.sessionFactory().getJdbcServices().getBootstrapJdbcConnectionAccess();
         Connection connection = pool.obtainConnection();
         try {

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.check.DatabaseCheck;
+import io.concordcache.hibernate.compat.jdbc.Parameters;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
@@ -8,6 +10,7 @@ import jakarta.transaction.TransactionManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +26,10 @@ final class JtaWrites implements Synchronization {
     private final Transaction transaction;
     private final WriteSet writes = new WriteSet();
     private final List<HeldLocks> locks = new ArrayList<>(1);
+
+    /** For each cache, the version of the oldest catalog by which a write was planned. */
+    private final Map<Subscriber, Long> catalogVersions = new HashMap<>(2);
+
     private boolean isCompleting;
     private boolean hasEnded;
 
@@ -100,6 +107,26 @@ final class JtaWrites implements Synchronization {
         }
     }
 
+    /** Follows any write, because it may have used a cascade or trigger that only a later catalog has. */
+    synchronized void onWrite(Subscriber subscriber, long catalogVersion) throws SQLException {
+        catalogVersions.merge(subscriber, catalogVersion, Math::min);
+        if (isCompleting) {
+            addUnplannedWrites();
+        }
+    }
+
+    private void addUnplannedWrites() throws SQLException {
+        for (Subscriber subscriber : List.copyOf(catalogVersions.keySet())) {
+            if (subscriber.check() instanceof DatabaseCheck check
+                    && !catalogVersions.remove(subscriber, check.catalogVersion())) {
+                catalogVersions.remove(subscriber);
+                WriteSet everything = new WriteSet();
+                everything.add(subscriber, subscriber.anything(), new Parameters());
+                add(everything);
+            }
+        }
+    }
+
     /** Returns the changes so far, for a statement that may commit them. */
     WriteSet writes() {
         return writes;
@@ -117,6 +144,7 @@ final class JtaWrites implements Synchronization {
         try {
             if (transaction.getStatus() != Status.STATUS_MARKED_ROLLBACK) {
                 lock(writes);
+                addUnplannedWrites();
             }
         } catch (SQLException | SystemException e) {
             throw e.getCause() instanceof CacheException refusal ? refusal : new CacheException(e);

@@ -13,6 +13,7 @@ import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -180,6 +181,36 @@ class JdbcFailuresTest extends ShopFixture {
         assertThat(locks).isEmpty();
         manager.commit();
         assertThat(locks).hasSize(1);
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void jdbcCanUseJtaWhileHibernateDoesNot() throws Exception {
+        open(Mode.LOCAL, Map.of("hibernate.transaction.jta.platform", "JBossTS"));
+        enlisted = new Jta.Connections(url);
+        manager.begin();
+        executeEnlisted(RAISE, 1L);
+        eventually().until(() -> isHit(reader, session -> session.find(Product.class, 1L)));
+        manager.commit();
+        assertNoNodeIsStale();
+    }
+
+    @Test
+    void aJtaTransactionThatSpansANewCascadeLocksEverything() throws Exception {
+        open(Mode.JTA, Map.of());
+        DatabaseServer.execute(
+                url,
+                "alter table Visit alter id set not null",
+                "alter table Visit add primary key (id)",
+                "insert into Visit values (10), (20)",
+                "alter table Product add foreign key (price) references Visit (id) on delete cascade");
+        manager.begin();
+        executeEnlisted("delete from Visit where id = 10");
+        Transaction spanning = manager.suspend();
+        write(Mode.AUTO_COMMIT, "create view Prices as select price from Product");
+        awaitHits();
+        manager.resume(spanning);
+        manager.commit();
         assertNoNodeIsStale();
     }
 
