@@ -163,6 +163,11 @@ public final class DatabaseCheck implements AutoCloseable {
         return catalogVersion.get();
     }
 
+    /** Returns whether a server, named as in a fingerprint, may be that of the database. */
+    public boolean mayBePrimary(String server) {
+        return primaries.mayInclude(server);
+    }
+
     private final class Watched implements CheckedConnection {
         /** Null if the connection counts as one of the session factory's. */
         private final @Nullable String url;

@@ -49,6 +49,11 @@ final class PrimaryTracker {
         hasBaseline = true;
     }
 
+    /** Returns false if the database has had only other primaries. */
+    synchronized boolean mayInclude(String primary) {
+        return primaries.isEmpty() || primaries.contains(primary);
+    }
+
     /** Must precede the first statement of a borrowed connection. Never throws, and leaves the connection's transaction as it is. */
     Origin originOf(Connection connection, Baseline baseline) {
         Connection driver = DriverConnections.of(connection);

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -141,7 +142,7 @@ public final class DatabaseProbe {
     }
 
     /** Refines {@link DatabaseName#mayWrite} for a connection of the application that is about to write. May run a statement on it. */
-    public boolean isReachableFrom(Connection connection, DatabaseName database) {
+    public boolean isReachableFrom(Connection connection, DatabaseName database, Predicate<String> isOwnServer) {
         DatabaseName own = name;
         DatabaseSchema schema = known.schema();
         WriteCatalog catalog = schema == null ? null : schema.writes();
@@ -149,7 +150,7 @@ public final class DatabaseProbe {
                 || catalog == null
                 || !own.product().equals("MySQL")
                 || own.equals(database)
-                || known.others().mayWrite(connection, database.catalog(), catalog);
+                || known.others().mayWrite(connection, database.catalog(), catalog, isOwnServer);
     }
 
     public ConnectionSources sources() {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,10 @@ final class OtherDatabases {
     /** Each adds statements to a reading of the catalog. */
     private static final int MAX_NAMES = 16;
 
-    private final Map<Connection, Boolean> verdicts = DriverConnections.newMap();
+    /** The server is null if it is read-only. */
+    private record Reach(boolean seesDatabase, @Nullable String server) {}
+
+    private final Map<Connection, Reach> reaches = DriverConnections.newMap();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
 
     /** Returns those that the catalog should include. */
@@ -30,18 +35,32 @@ final class OtherDatabases {
         return names;
     }
 
-    /** Returns false if the connection's user sees no database with cached data, as on another server. Asks each physical connection once. */
-    boolean mayWrite(Connection connection, String database, WriteCatalog catalog) {
+    /**
+     * Returns false if the connection leads to another server, on which its user sees no database with cached data. On the same server, a trigger, routine or
+     * view can write with its definer's rights. Asks each physical connection once.
+     */
+    boolean mayWrite(Connection connection, String database, WriteCatalog catalog, Predicate<String> isOwnServer) {
         Connection driver = DriverConnections.of(connection);
-        Boolean known = verdicts.get(driver);
-        if (known == null) {
-            known = seesAny(connection, catalog.ownSchemas());
-            verdicts.put(driver, known);
+        Reach reach = reaches.get(driver);
+        if (reach == null) {
+            reach = ask(connection, driver, catalog);
+            reaches.put(driver, reach);
         }
-        if (known && names.size() < MAX_NAMES) {
+        boolean mayWrite = reach.seesDatabase || (reach.server != null && isOwnServer.test(reach.server));
+        if (mayWrite && names.size() < MAX_NAMES) {
             names.add(database);
         }
-        return known;
+        return mayWrite;
+    }
+
+    private static Reach ask(Connection connection, Connection driver, WriteCatalog catalog) {
+        try {
+            return new Reach(
+                    seesAny(connection, catalog.ownSchemas()), FingerprintReader.MYSQL.primaryBeforeUse(driver));
+        } catch (SQLException e) {
+            LOG.debug("Cannot identify the server", e);
+            return new Reach(true, null);
+        }
     }
 
     private static boolean seesAny(Connection connection, Set<String> databases) {

@@ -63,7 +63,7 @@ public final class FactorySubscriber implements Subscriber {
 
     @Override
     public boolean mayCache(DatabaseName database, Connection connection) {
-        return mayCache(database) && context.database().isReachableFrom(connection, database);
+        return mayCache(database) && context.database().isReachableFrom(connection, database, check::mayBePrimary);
     }
 
     @Override

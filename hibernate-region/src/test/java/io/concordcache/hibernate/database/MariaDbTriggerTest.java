@@ -8,11 +8,13 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 class MariaDbTriggerTest extends TriggerContract {
@@ -111,22 +113,45 @@ class MariaDbTriggerTest extends TriggerContract {
         assertCaches(VISITS, 1);
     }
 
-    /** Another server looks the same. */
     @Test
-    void aUserWhoCannotSeeTheDatabaseInvalidatesNothing() throws SQLException {
+    void aTriggerWritesWithItsDefinersRights() throws SQLException {
         DatabaseServer.execute(
                 adminUrl,
                 "create database reports",
                 "create table reports.report (id int)",
+                "create trigger reports.on_report after insert on reports.report for each row update %s.visitor set visits = 1"
+                        .formatted(databaseOf(url)),
                 "create user reporter",
-                "grant all on reports.* to reporter");
+                "grant insert on reports.* to reporter");
         openLibrary();
-        assertCaches(SHELF, "top");
+        assertCaches(VISITS, 0);
 
         observed(
                 url.replace("/" + databaseOf(url), "/reports").replace("user=" + DatabaseServer.USER, "user=reporter"),
                 "insert into report values (1)");
 
-        assertHit(SHELF, "top");
+        assertCaches(VISITS, 1);
+    }
+
+    @Test
+    void anotherServerInvalidatesNothing(@TempDir Path directory) throws IOException, SQLException {
+        try (DatabaseServer other = DatabaseServer.start(database(), directory)) {
+            String any = other.createDatabase();
+            DatabaseServer.execute(
+                    other.adminUrl(any),
+                    "create database reports",
+                    "create table reports.report (id int)",
+                    "create user reporter",
+                    "grant insert on reports.* to reporter");
+            openLibrary();
+            assertCaches(SHELF, "top");
+
+            observed(
+                    any.replace("/" + databaseOf(any), "/reports")
+                            .replace("user=" + DatabaseServer.USER, "user=reporter"),
+                    "insert into report values (1)");
+
+            assertHit(SHELF, "top");
+        }
     }
 }
