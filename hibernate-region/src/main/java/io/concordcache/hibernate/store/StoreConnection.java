@@ -11,10 +11,12 @@ import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LoadCommand;
+import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.LockId;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.core.value.Slot;
+import io.concordcache.raft.core.value.WriteCheck;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
@@ -391,6 +393,24 @@ public final class StoreConnection implements AutoCloseable {
     /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit with neither a lock nor the outbox lease. */
     public boolean detectsConflicts() {
         return settings.allCommitsLockOrLease();
+    }
+
+    /** Returns whether no transaction holds a key's lock, or has written it at or after a timestamp. Waits for the store, and returns false if that cannot tell. */
+    public boolean isUnwritten(RegionHandle region, Bytes key, long since) {
+        if (!detectsConflicts() || !isUsable(region)) {
+            return false;
+        }
+        LockId id = newLockId();
+        List<WriteCheck> checks = List.of(new WriteCheck(region.slot(key), false, since));
+        try {
+            Outcome outcome = store.execute(
+                    new SoftLockCommand.SoftLock(id, locks().timeoutMillis(), List.of(), List.of(), List.of(), checks));
+            return outcome.status() == Outcome.Status.HELD && outcome.beforeValue() == null;
+        } catch (StoreException _) {
+            return false;
+        } finally {
+            locks().abandon(id);
+        }
     }
 
     public RecentLoads recentLoads() {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One comparison of a session's hits with their rows. A hit that differs is stale only if no write of the application explains that: its entry is still
- * current after the select, because a writer locks it before its commit. Confined to the session's thread.
+ * current after the select, or the store knows of no write, because a writer locks it before its commit. Confined to the session's thread.
  */
 final class HitCheck {
     private record Selected(Hit hit, StoredRows stored, RowQuery.Result rows) {}
@@ -118,7 +118,7 @@ final class HitCheck {
                     case FromEntry entry ->
                         isStale(
                                 hit,
-                                entry.key().bytes(),
+                                entry,
                                 current -> storedRowsOf(hit, current).equals(selected.stored)
                                         && !selected.stored
                                                 .differences(stateOf(hit, current), rows, comparison)
@@ -129,7 +129,8 @@ final class HitCheck {
     }
 
     /** Decodes the entry again, because the application may have edited a value that the hit shares with its instance. */
-    private boolean isStale(Hit hit, Bytes key, Predicate<Object> differs) {
+    private boolean isStale(Hit hit, FromEntry source, Predicate<Object> differs) {
+        Bytes key = source.key().bytes();
         DomainAccess access = accessOf(hit);
         if (context.uncommitted().mayBeOwn(session, access.handle(), key)) {
             return false;
@@ -140,7 +141,17 @@ final class HitCheck {
                         && entry.version() < transaction.pending().since(access.handle())
                 ? context.values().read(access.region().getName(), access.tag(), entry.value())
                 : null;
-        return (current != null && differs.test(current)) || quarantine.hasEvidenceSince(hit.role(), hit.time);
+        return (current != null && differs.test(current))
+                || quarantine.hasEvidenceSince(hit.role(), hit.time)
+                || ((entry == null || entry.version() >= source.timestamp()) && isUnwritten(hit, source));
+    }
+
+    /** Asks the store, which remembers writes apart from the entries, so that expiry and eviction do not hide a stale hit. */
+    private boolean isUnwritten(Hit hit, FromEntry source) {
+        DomainAccess access = accessOf(hit);
+        return !transaction.view().mayLagBehindHits()
+                && transaction.pending().since(access.handle()) == Long.MAX_VALUE
+                && context.store().isUnwritten(access.region(), source.key().bytes(), source.timestamp());
     }
 
     private boolean isStale(Hit hit, FromResult result) {

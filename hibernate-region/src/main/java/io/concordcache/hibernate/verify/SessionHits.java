@@ -29,8 +29,8 @@ final class SessionHits implements SessionReads.Hits {
     /** Where the state of a hit came from. */
     sealed interface Source {}
 
-    /** The entry of an entity or a collection. */
-    record FromEntry(RegionKey key, Object value) implements Source {}
+    /** The entry of an entity or a collection, which shows all commits before the timestamp. */
+    record FromEntry(RegionKey key, Object value, long timestamp) implements Source {}
 
     /** A query result, which shows all commits before its timestamp. The entity's attributes are copies. */
     @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -61,7 +61,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         // An instance also asks for its lazy attributes.
         if (key.entity() == null
                 || !(hits.get(id) instanceof Hit earlier && earlier.isAssembled && hits.isInSession(id))) {
-            Hit hit = new Hit(id, new FromEntry(key, value), context.store().now());
+            Hit hit = new Hit(id, new FromEntry(key, value, TransactionSync.of(session).loadTimestamp()), context.store().now());
             hit.isAssembled = key.entity() == null;
             hits.add(hit);
         }

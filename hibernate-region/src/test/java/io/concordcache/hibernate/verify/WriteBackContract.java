@@ -272,6 +272,20 @@ abstract class WriteBackContract extends WriteBackFixture {
     }
 
     @Test
+    void expiryDoesNotHideAStaleHit() throws Exception {
+        openShop(Map.of(PREFIX + Product.class.getName() + ".time-to-live", "1s"));
+        assertRefused(
+                first,
+                session -> {
+                    Product stale = product(session, 3);
+                    foreign(RAISE);
+                    eventually().until(() -> !first.getCache().containsEntity(Product.class, 3L));
+                    stale.name = "sugar";
+                },
+                "price");
+    }
+
+    @Test
     void aRefreshedOrUnchangedStaleHitFailsNothing() throws Exception {
         openShop(Map.of());
         foreign(RAISE + " where id < 3");
