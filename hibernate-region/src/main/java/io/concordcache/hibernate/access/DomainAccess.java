@@ -153,6 +153,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                     ? MissReason.BYPASSED_SESSION
                     : MissReason.BYPASSED_FILTER;
         }
+        if (guard != null && !guard.allowsHit(session, role)) {
+            return MissReason.BYPASSED_UNSAFE_HIT;
+        }
         if (transaction.pending().cover(handle(), key)
                 || context().uncommitted().cover(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;

@@ -115,6 +115,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             timestamps.prefetch(query);
         }
         Object result = lookUp(name, tag.get(), isLocal, version -> true);
+        if (!(result instanceof MissReason)
+                && context().writeBackGuard() instanceof WriteBackGuard guard
+                && !guard.allowsResult(session, result)) {
+            lookups.miss(MissReason.BYPASSED_UNSAFE_HIT);
+            return null;
+        }
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {
             lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
             if (query != null && result == MissReason.TOO_LARGE) {

@@ -1,12 +1,19 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.RegionHandle;
 import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /** Follows the hits of entities and collections, so that no session writes a stale one back. Is called on the session's thread. */
 public interface WriteBackGuard {
+    /** Returns false if the session could write a hit of an entity or a collection back unchecked. */
+    boolean allowsHit(SharedSessionContractImplementor session, Role role);
+
+    /** The same for the cached result of the session's current query. */
+    boolean allowsResult(SharedSessionContractImplementor session, Object result);
+
     /** Receives a hit. */
     void onHit(SharedSessionContractImplementor session, RegionKey key, Object value);
 

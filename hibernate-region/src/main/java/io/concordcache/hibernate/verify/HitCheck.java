@@ -228,14 +228,14 @@ final class HitCheck {
     private StoredRows storedRowsOf(Hit hit) {
         return switch (hit.source) {
             case FromEntry entry -> storedRowsOf(hit, entry.value());
-            case FromResult result -> mapping.entity(result.entity().getEntityName());
+            case FromResult result -> mapping.entity(result.entity().getEntityName(), result.attributes());
         };
     }
 
     private StoredRows storedRowsOf(Hit hit, Object value) {
         return hit.collection() instanceof CollectionPersister collection
                 ? mapping.collection(collection)
-                : mapping.entity(StateComparison.entryOf(hit.entity(), value).getSubclass());
+                : mapping.entity(StateComparison.entryOf(hit.entity(), value).getSubclass(), stateOf(hit, value));
     }
 
     private static Object[] stateOf(Hit hit, Object value) {

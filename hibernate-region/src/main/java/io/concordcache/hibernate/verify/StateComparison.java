@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -164,6 +165,26 @@ final class StateComparison {
         return equalsItsCopy(type, served, cached) && equalsItsCopy(type, actual, loaded)
                 ? Match.DIFFERENT
                 : Match.UNKNOWN;
+    }
+
+    /** Compares state with a value of a class without {@code equals}. Fields that differ between two copies prove nothing. */
+    Match compareFields(Type type, Object state, Object value) {
+        Object served = assemble(type, state);
+        Object actual = assemble(type, type.disassemble(value, session, null));
+        return served != null
+                        && actual != null
+                        && !Values.isWellKnown(served)
+                        && !MarshalInternals.isExactCopy(served, actual)
+                        && isReproducible(type, served)
+                        && isReproducible(type, actual)
+                ? Match.DIFFERENT
+                : Match.UNKNOWN;
+    }
+
+    private boolean isReproducible(Type type, Object value) {
+        Object state = type.disassemble(value, session, null);
+        Object copy = state == null ? null : assemble(type, marshaller.unmarshal(marshaller.marshal(state)));
+        return copy != null && MarshalInternals.isExactCopy(value, copy);
     }
 
     /** Returns false for a class without {@code equals}. */

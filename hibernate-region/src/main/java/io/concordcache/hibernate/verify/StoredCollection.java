@@ -85,6 +85,15 @@ final class StoredCollection implements StoredRows {
         return attribute.getKeyDescriptor().getKeyPart();
     }
 
+    boolean isOpaque() {
+        return element.isOpaque();
+    }
+
+    /** Returns whether a change writes other elements back. */
+    boolean isRewritten() {
+        return !tables.isEmpty() || isOpaque();
+    }
+
     /** Finds a row for each element, in a list after that of the previous one. The remaining rows must not have an element. */
     @Override
     public List<String> differences(

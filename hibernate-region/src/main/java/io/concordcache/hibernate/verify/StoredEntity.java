@@ -21,13 +21,17 @@ final class StoredEntity implements StoredRows {
     private final List<StoredPart> attributes;
     private final List<Table> tables;
 
-    StoredEntity(EntityPersister entity, EntityLayout layout) {
+    StoredEntity(EntityPersister entity, EntityLayout layout, boolean withLazy) {
         this.entity = entity;
         attributes = IntStream.range(0, entity.getPropertyTypes().length)
-                .mapToObj(i -> partOf(entity, layout, i))
+                .mapToObj(i -> !withLazy && isLazy(entity, i) ? StoredParts.IGNORED : partOf(entity, layout, i))
                 .toList();
         tables = tablesOf(
                 entity, attributes.stream().flatMap(StoredPart::columns).toList());
+    }
+
+    private static boolean isLazy(EntityPersister entity, int attribute) {
+        return entity.getPropertyLaziness()[attribute] && !entity.getPropertyTypes()[attribute].isAssociationType();
     }
 
     private static StoredPart partOf(EntityPersister entity, EntityLayout layout, int attribute) {
@@ -35,7 +39,7 @@ final class StoredEntity implements StoredRows {
         OptimisticLockStyle style = entity.optimisticLockStyle();
         boolean isInConditionOfUpdates = (style == OptimisticLockStyle.ALL || style == OptimisticLockStyle.DIRTY)
                 && entity.getPropertyVersionability()[attribute];
-        if (isInConditionOfUpdates || (entity.getPropertyLaziness()[attribute] && !type.isAssociationType())) {
+        if (isInConditionOfUpdates) {
             return StoredParts.IGNORED;
         }
         boolean mayHideTarget = layout.attributes().values().stream()
@@ -73,6 +77,16 @@ final class StoredEntity implements StoredRows {
     @Override
     public ModelPart key() {
         return entity.getIdentifierMapping();
+    }
+
+    /** Returns whether the state has the value of a lazy attribute. */
+    boolean hasLazyValue(@Nullable Object[] state) {
+        return IntStream.range(0, attributes.size())
+                .anyMatch(i -> isLazy(entity, i) && !LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state[i]));
+    }
+
+    boolean isOpaque() {
+        return attributes.stream().anyMatch(StoredPart::isOpaque);
     }
 
     boolean compares(int attribute) {

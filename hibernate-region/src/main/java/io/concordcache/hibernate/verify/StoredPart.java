@@ -59,8 +59,13 @@ sealed interface StoredPart {
     /** May throw whatever the application's types throw. */
     Match compare(@Nullable Object state, Row row);
 
+    /** Returns whether it may be written back although it cannot be compared. */
+    default boolean isOpaque() {
+        return false;
+    }
+
     /** What cannot be compared, or is never written back. */
-    record Ignored() implements StoredPart {
+    record Ignored(boolean isOpaque) implements StoredPart {
         @Override
         public Stream<SelectableMapping> columns() {
             return Stream.empty();
@@ -91,6 +96,9 @@ sealed interface StoredPart {
                 return Match.UNKNOWN;
             }
             Match match = row.comparison.compareState(type, state, row.disassemble(type, value));
+            if (match == Match.UNKNOWN && state != null && value != null && !type.isComponentType()) {
+                return row.comparison.compareFields(type, state, value);
+            }
             if (match != Match.DIFFERENT || value == null) {
                 return match;
             }
@@ -104,6 +112,11 @@ sealed interface StoredPart {
 
     /** An embeddable with a column for each attribute. */
     record Embedded(List<StoredPart> parts) implements StoredPart {
+        @Override
+        public boolean isOpaque() {
+            return parts.stream().anyMatch(StoredPart::isOpaque);
+        }
+
         @Override
         public Stream<SelectableMapping> columns() {
             return parts.stream().flatMap(StoredPart::columns);
@@ -196,6 +209,42 @@ sealed interface StoredPart {
                                     != null
                     ? Match.DIFFERENT
                     : Match.UNKNOWN;
+        }
+    }
+
+    /**
+     * A foreign key to a basic attribute with unique values. The state has the target's identifier.
+     *
+     * @param mayHideTarget whether a null may stand for a reference to a row that exists
+     */
+    record UniqueReference(EntityPersister target, String attribute, SelectableMapping column, boolean mayHideTarget)
+            implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return Stream.of(column);
+        }
+
+        @Override
+        public Match compare(@Nullable Object state, Row row) {
+            Object key = row.domainValue(column);
+            if (key == null) {
+                return Match.of(state == null);
+            }
+            if (state == null && mayHideTarget) {
+                return Match.UNKNOWN;
+            }
+            SharedSessionContractImplementor session = row.session();
+            Type idType = target.getIdentifierType();
+            Object instance = state == null
+                    ? null
+                    : session.getPersistenceContextInternal()
+                            .getEntity(session.generateEntityKey(
+                                    idType.assemble((Serializable) state, session, null), target));
+            if (instance != null && key.equals(target.getPropertyValue(instance, attribute))) {
+                return Match.SAME;
+            }
+            Object id = target.getIdByUniqueKey(key, attribute, session);
+            return id == null ? Match.UNKNOWN : Values.compareLoosely(state, row.disassemble(idType, id));
         }
     }
 }

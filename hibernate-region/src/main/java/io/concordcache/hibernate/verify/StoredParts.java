@@ -25,14 +25,17 @@ import org.hibernate.type.Type;
  * @param mayHideTarget whether a null may stand for a reference to a row that exists
  */
 record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
-    static final StoredPart IGNORED = new StoredPart.Ignored();
+    static final StoredPart IGNORED = new StoredPart.Ignored(false);
+    private static final StoredPart OPAQUE = new StoredPart.Ignored(true);
 
     StoredPart of(ModelPart part, Type type) {
         if (type.isCollectionType()
-                || type.isAnyType()
                 || (part instanceof AttributeMapping attribute
                         && !attribute.getAttributeMetadata().isUpdatable())) {
             return IGNORED;
+        }
+        if (type.isAnyType()) {
+            return OPAQUE;
         }
         if (part instanceof EmbeddableValuedModelPart embedded && type instanceof CompositeType composite) {
             return ofEmbeddable(embedded.getEmbeddableTypeDescriptor(), composite);
@@ -42,8 +45,17 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
         if (columns.isEmpty() || !columns.stream().allMatch(StoredParts::isComparable)) {
             return IGNORED;
         }
-        if (type instanceof EntityType reference && !reference.isOneToOne() && reference.isReferenceToPrimaryKey()) {
+        if (!columns.stream().allMatch(StoredParts::isSelectedPlainly)) {
+            return OPAQUE;
+        }
+        if (type instanceof EntityType reference && !reference.isOneToOne()) {
             EntityPersister target = reference.getAssociatedEntityPersister(factory);
+            if (!reference.isReferenceToPrimaryKey()) {
+                String unique = reference.getRHSUniqueKeyPropertyName();
+                return unique != null && target.findAttributeMapping(unique) instanceof BasicValuedModelPart
+                        ? new StoredPart.UniqueReference(target, unique, columns.getFirst(), mayHideTarget)
+                        : OPAQUE;
+            }
             List<Type> keyTypes = target.getIdentifierType() instanceof CompositeType id
                     ? List.of(id.getSubtypes())
                     : List.of(target.getIdentifierType());
@@ -59,9 +71,15 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
     private StoredPart ofEmbeddable(EmbeddableMappingType embeddable, CompositeType type) {
         SelectableMapping aggregate = embeddable.getAggregateMapping();
         if (aggregate != null) {
+            if (!isSelectedPlainly(aggregate)) {
+                return OPAQUE;
+            }
             return isComparable(aggregate) && hasOnlyValues(type) ? new StoredPart.Value(type, aggregate) : IGNORED;
         }
-        if (embeddable.isPolymorphic() || type.getSubtypes().length != embeddable.getNumberOfAttributeMappings()) {
+        if (embeddable.isPolymorphic()) {
+            return OPAQUE;
+        }
+        if (type.getSubtypes().length != embeddable.getNumberOfAttributeMappings()) {
             return IGNORED;
         }
         List<StoredPart> parts = new ArrayList<>();
@@ -90,7 +108,10 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
                 && !column.isFormula()
                 && !Blob.class.isAssignableFrom(type)
                 && !Clob.class.isAssignableFrom(type)
-                && (read == null || !SqlTraits.isVolatile(read))
-                && ModelInternals.isSelectedPlainly(column.getJdbcMapping().getJdbcType());
+                && (read == null || !SqlTraits.isVolatile(read));
+    }
+
+    private static boolean isSelectedPlainly(SelectableMapping column) {
+        return ModelInternals.isSelectedPlainly(column.getJdbcMapping().getJdbcType());
     }
 }

@@ -2,6 +2,8 @@ package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.query.ResultContents;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.store.RegionHandle;
@@ -14,6 +16,7 @@ import io.concordcache.hibernate.verify.SessionHits.Hit;
 import java.util.List;
 import java.util.Objects;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
@@ -48,6 +51,25 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
     }
 
     @Override
+    public boolean allowsHit(SharedSessionContractImplementor session, Role role) {
+        return !mapping.isOpaque(role) || session.isDefaultReadOnly();
+    }
+
+    /** No event tells which collections come from a result, or which entities a stateless session takes from it. */
+    @Override
+    public boolean allowsResult(SharedSessionContractImplementor session, Object result) {
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (query == null || session.isDefaultReadOnly()) {
+            return true;
+        }
+        ResultContents unchecked = session instanceof EventSource
+                ? new ResultContents(
+                        mapping::isOpaque, each -> mapping.collection(each).isRewritten())
+                : new ResultContents(EntityPersister::isMutable, _ -> false);
+        return !unchecked.anyIn(query.statement(), result, session);
+    }
+
+    @Override
     public void onHit(SharedSessionContractImplementor session, RegionKey key, Object value) {
         boolean mayBeWrittenBack = key.collection() instanceof CollectionPersister collection
                 ? session instanceof EventSource
@@ -59,12 +81,26 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         SessionHits hits = SessionHits.of(session);
         Object id = idOf(session, key);
         // An instance also asks for its lazy attributes.
-        if (key.entity() == null
-                || !(hits.get(id) instanceof Hit earlier && earlier.isAssembled && hits.isInSession(id))) {
-            Hit hit = new Hit(id, new FromEntry(key, value, TransactionSync.of(session).loadTimestamp()), context.store().now());
-            hit.isAssembled = key.entity() == null;
+        boolean isUsedAtOnce = key.entity() == null || suppliesLazyValue(session, id, value);
+        if (isUsedAtOnce || !(hits.get(id) instanceof Hit earlier && earlier.isAssembled && hits.isInSession(id))) {
+            Hit hit = new Hit(
+                    id,
+                    new FromEntry(key, value, TransactionSync.of(session).loadTimestamp()),
+                    context.store().now());
+            hit.isAssembled = isUsedAtOnce;
             hits.add(hit);
         }
+    }
+
+    private boolean suppliesLazyValue(SharedSessionContractImplementor session, Object key, Object value) {
+        if (!(key instanceof EntityKey id)
+                || !id.getPersister().getBytecodeEnhancementMetadata().isEnhancedForLazyLoading()
+                || TransactionSync.of(session).reads().isLoading()
+                || !SessionHits.of(session).isInSession(id)) {
+            return false;
+        }
+        CacheEntry entry = StateComparison.entryOf(id.getPersister(), value);
+        return mapping.entity(entry.getSubclass()).hasLazyValue(entry.getDisassembledState());
     }
 
     @Override

@@ -57,6 +57,21 @@ abstract class WriteBackFixture {
         second = nodes.get(1);
     }
 
+    /** Opens one node, whose classes come from a loader. */
+    void openAlone(ClassLoader loader, Class<?>... entities) throws Exception {
+        url = createDatabase();
+        Map<String, Object> settings = Map.of(
+                "hibernate.connection.url",
+                url,
+                "hibernate.cache.region.factory_class",
+                "concord",
+                PREFIX + "store",
+                deployment.store(0));
+        first = new Databases().open(loader, settings, entities);
+        second = first;
+        nodes = List.of(first);
+    }
+
     @AfterEach
     void closeNodes() {
         nodes.forEach(SessionFactory::close);

@@ -1,0 +1,268 @@
+package io.concordcache.hibernate.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.EnhancingClassLoader;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Cacheable;
+import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
+import jakarta.persistence.DiscriminatorColumn;
+import jakarta.persistence.DiscriminatorValue;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityGraph;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
+import jakarta.persistence.ManyToOne;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.hibernate.CacheMode;
+import org.hibernate.Session;
+import org.hibernate.SharedSessionContract;
+import org.hibernate.annotations.Any;
+import org.hibernate.annotations.AnyDiscriminatorValue;
+import org.hibernate.annotations.AnyKeyJavaClass;
+import org.hibernate.annotations.SQLSelect;
+import org.hibernate.graph.GraphSemantic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A stale hit of an unusual mapping is either compared before it is written back, or served only to a read-only session. */
+@Tag("slow")
+class UnusualWriteBackTest extends WriteBackFixture {
+    @Entity(name = "Town")
+    @Cacheable
+    static class Town {
+        @Id
+        long id;
+
+        @Column(unique = true)
+        String code;
+
+        @ElementCollection
+        List<String> streets = new ArrayList<>();
+    }
+
+    /** Has no {@code equals}. */
+    static class Grade implements Serializable {
+        private static final long serialVersionUID = 1;
+
+        int points;
+    }
+
+    static class GradeConverter implements AttributeConverter<Grade, Integer> {
+        @Override
+        public Integer convertToDatabaseColumn(Grade grade) {
+            return grade.points;
+        }
+
+        @Override
+        public Grade convertToEntityAttribute(Integer points) {
+            Grade grade = new Grade();
+            grade.points = points;
+            return grade;
+        }
+    }
+
+    @Entity(name = "Hotel")
+    @Cacheable
+    static class Hotel {
+        @Id
+        long id;
+
+        int edits;
+
+        @ManyToOne
+        @JoinColumn(name = "town", referencedColumnName = "code")
+        Town town;
+
+        @Convert(converter = GradeConverter.class)
+        Grade grade;
+    }
+
+    @Entity(name = "Review")
+    @Cacheable
+    static class Review {
+        @Id
+        long id;
+
+        int edits;
+
+        @Any(fetch = FetchType.LAZY)
+        @AnyKeyJavaClass(Long.class)
+        @AnyDiscriminatorValue(discriminator = "T", entity = Town.class)
+        @Column(name = "kind")
+        @JoinColumn(name = "subject")
+        Object subject;
+    }
+
+    @Embeddable
+    @DiscriminatorColumn(name = "kind")
+    @DiscriminatorValue("cash")
+    static class Payment {
+        int amount;
+    }
+
+    @Embeddable
+    @DiscriminatorValue("card")
+    static class CardPayment extends Payment {
+        String card;
+    }
+
+    @Entity(name = "Booking")
+    @Cacheable
+    static class Booking {
+        @Id
+        long id;
+
+        int edits;
+        Payment payment;
+    }
+
+    @Entity(name = "Guest")
+    @Cacheable
+    @SQLSelect(sql = "select id, edits, nights from Guest where id = ?")
+    static class Guest {
+        @Id
+        long id;
+
+        int edits;
+        int nights;
+    }
+
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.SINGLE_NODE;
+    }
+
+    private void openTowns(Class<?>... entities) throws Exception {
+        open(Map.of(), entities);
+        foreign("insert into Town (id, code) values (1, 'a'), (2, 'b')");
+    }
+
+    private static <T> T query(SharedSessionContract session, String hql, Class<T> type) {
+        return session.createSelectionQuery(hql, type)
+                .setCacheable(true)
+                .setCacheMode(CacheMode.NORMAL)
+                .getSingleResult();
+    }
+
+    private void cacheReadOnly(Function<Session, ?> read) {
+        cache(session -> {
+            session.setDefaultReadOnly(true);
+            var _ = read.apply(session);
+        });
+    }
+
+    private void assertCompared(Consumer<Session> read, Consumer<Session> edit, String sql, String attribute) {
+        cache(read);
+        assertThat(statements(first, edit)).as("the check and the update").isEqualTo(2);
+        cache(read);
+        foreign(sql);
+        assertThatThrownBy(() -> first.inTransaction(edit::accept))
+                .hasMessageContaining("another program has changed its row (" + attribute + ")");
+        second.inTransaction(edit::accept);
+    }
+
+    private void assertHotelCompared(String sql, String attribute) throws Exception {
+        openTowns(Town.class, Hotel.class);
+        foreign("insert into Hotel (id, edits, town, grade) values (1, 0, 'a', 1)");
+        assertCompared(
+                session -> session.find(Hotel.class, 1L),
+                session -> session.find(Hotel.class, 1L).edits++,
+                sql,
+                attribute);
+    }
+
+    @Test
+    void aReferenceToAUniqueKeyIsCompared() throws Exception {
+        assertHotelCompared("update Hotel set town = 'b'", "town");
+    }
+
+    @Test
+    void aValueWithoutEqualsIsCompared() throws Exception {
+        assertHotelCompared("update Hotel set grade = 2", "grade");
+    }
+
+    @Test
+    void aLazyAttributeIsCompared() throws Exception {
+        ClassLoader loader = new EnhancingClassLoader(Brochure.class);
+        Class<?> type = loader.loadClass(Brochure.class.getName());
+        openAlone(loader, type);
+        foreign("insert into Brochure (id, edits, body) values (1, 0, 'old')");
+        Consumer<Session> edit = session -> {
+            var _ = ((IntSupplier) session.find(type, 1L)).getAsInt();
+        };
+        Consumer<Session> read = session -> {
+            if (!session.getSessionFactory().getCache().containsEntity(type, 1L)) {
+                loadWithBody(session, type);
+            }
+        };
+        assertCompared(read, edit, "update Brochure set body = 'new'", "body");
+    }
+
+    private static <T> void loadWithBody(Session session, Class<T> type) {
+        EntityGraph<T> graph = session.createEntityGraph(type);
+        graph.addAttributeNodes("body");
+        session.createSelectionQuery("from Brochure", type)
+                .setEntityGraph(graph, GraphSemantic.LOAD)
+                .list();
+    }
+
+    private <T> void assertReadAgain(Class<T> type, Consumer<T> edit, String column) {
+        String table = type.getSimpleName();
+        List<Function<Session, T>> reads =
+                List.of(session -> session.find(type, 1L), session -> query(session, "from " + table, type));
+        for (Function<Session, T> read : type == Review.class ? reads : reads.subList(0, 1)) {
+            foreign("update " + table + " set " + column + " = 1");
+            first.getCache().evictAllRegions();
+            cacheReadOnly(read);
+            foreign("update " + table + " set " + column + " = 2");
+            first.inTransaction(session -> edit.accept(read.apply(session)));
+            assertThat(select("select " + column + " from " + table)).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void onlyAReadOnlySessionGetsAHitThatCannotBeCompared() throws Exception {
+        openTowns(Town.class, Review.class, Booking.class, Payment.class, CardPayment.class, Guest.class);
+        foreign(
+                "insert into Review (id, edits, kind, subject) values (1, 0, 'T', 1)",
+                "insert into Booking (id, edits, kind, amount) values (1, 0, 'cash', 1)",
+                "insert into Guest (id, edits, nights) values (1, 0, 1)");
+        assertReadAgain(Review.class, review -> review.edits++, "subject");
+        assertReadAgain(Booking.class, booking -> booking.edits++, "amount");
+        assertReadAgain(Guest.class, guest -> guest.edits++, "nights");
+    }
+
+    @Test
+    void aCachedQuerySuppliesABagOnlyToAReadOnlySession() throws Exception {
+        openTowns(Town.class);
+        foreign("insert into Town_streets (Town_id, streets) values (1, 'high')");
+        Function<Session, Town> read = session -> query(session, "from Town t join fetch t.streets", Town.class);
+        cacheReadOnly(read);
+        foreign("insert into Town_streets (Town_id, streets) values (1, 'low')");
+        first.inTransaction(session -> read.apply(session).streets.add("new"));
+        assertThat(select("select count(*) from Town_streets")).isEqualTo("3");
+    }
+
+    @Test
+    void aCachedQuerySuppliesNoMutableEntityToAStatelessSession() throws Exception {
+        openTowns(Town.class);
+        String hql = "from Town where id = 1";
+        cache(session -> query(session, hql, Town.class));
+        foreign("update Town set code = 'c' where id = 1");
+        first.inStatelessTransaction(session -> session.update(query(session, hql, Town.class)));
+        assertThat(select("select code from Town where id = 1")).isEqualTo("c");
+    }
+}
