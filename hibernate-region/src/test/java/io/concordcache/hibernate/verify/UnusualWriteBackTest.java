@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.EnhancingClassLoader;
-import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Column;
-import jakarta.persistence.Convert;
 import jakarta.persistence.DiscriminatorColumn;
 import jakarta.persistence.DiscriminatorValue;
 import jakarta.persistence.ElementCollection;
@@ -32,8 +30,10 @@ import org.hibernate.SharedSessionContract;
 import org.hibernate.annotations.Any;
 import org.hibernate.annotations.AnyDiscriminatorValue;
 import org.hibernate.annotations.AnyKeyJavaClass;
+import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.SQLSelect;
 import org.hibernate.graph.GraphSemantic;
+import org.hibernate.type.SqlTypes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,24 +54,10 @@ class UnusualWriteBackTest extends WriteBackFixture {
     }
 
     /** Has no {@code equals}. */
-    static class Grade implements Serializable {
+    public static class Grade implements Serializable {
         private static final long serialVersionUID = 1;
 
-        int points;
-    }
-
-    static class GradeConverter implements AttributeConverter<Grade, Integer> {
-        @Override
-        public Integer convertToDatabaseColumn(Grade grade) {
-            return grade.points;
-        }
-
-        @Override
-        public Grade convertToEntityAttribute(Integer points) {
-            Grade grade = new Grade();
-            grade.points = points;
-            return grade;
-        }
+        public int points;
     }
 
     @Entity(name = "Hotel")
@@ -86,7 +72,7 @@ class UnusualWriteBackTest extends WriteBackFixture {
         @JoinColumn(name = "town", referencedColumnName = "code")
         Town town;
 
-        @Convert(converter = GradeConverter.class)
+        @JdbcTypeCode(SqlTypes.JSON)
         Grade grade;
     }
 
@@ -176,9 +162,12 @@ class UnusualWriteBackTest extends WriteBackFixture {
 
     private void assertHotelCompared(String sql, String attribute) throws Exception {
         openTowns(Town.class, Hotel.class);
-        foreign("insert into Hotel (id, edits, town, grade) values (1, 0, 'a', 1)");
+        foreign("insert into Hotel (id, edits, town, grade) values (1, 0, 'a', json '{\"points\":1}')");
         assertCompared(
-                session -> session.find(Hotel.class, 1L),
+                session -> {
+                    session.setDefaultReadOnly(true);
+                    session.find(Hotel.class, 1L);
+                },
                 session -> session.find(Hotel.class, 1L).edits++,
                 sql,
                 attribute);
@@ -191,7 +180,7 @@ class UnusualWriteBackTest extends WriteBackFixture {
 
     @Test
     void aValueWithoutEqualsIsCompared() throws Exception {
-        assertHotelCompared("update Hotel set grade = 2", "grade");
+        assertHotelCompared("update Hotel set grade = json '{\"points\":2}'", "grade");
     }
 
     @Test
