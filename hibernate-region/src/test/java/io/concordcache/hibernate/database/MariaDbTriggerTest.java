@@ -104,7 +104,7 @@ class MariaDbTriggerTest extends TriggerContract {
         await().pollInSameThread().atMost(Duration.ofSeconds(20)).until(() -> {
             assertCaches(SHELF, "top");
             observed(jobs, "insert into job values (1)");
-            return Databases.selects(reader, () -> reader.inSession(SHELF::apply)) == 0;
+            return Databases.selects(reader, () -> reader.fromSession(SHELF)) == 0;
         });
 
         assertCaches(VISITS, 0);
