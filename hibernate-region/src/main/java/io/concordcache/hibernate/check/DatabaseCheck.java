@@ -341,11 +341,9 @@ public final class DatabaseCheck implements AutoCloseable {
         known = baseline.fingerprint();
     }
 
-    /** A data source for tests may give all callers one connection, whose transaction this thread must not end. */
     private boolean hasSpareConnections() throws SQLException {
         if (hasSpareConnections == null) {
-            hasSpareConnections = probe.sources().hasSpareConnections()
-                    && (probe.sources().unlisted() == null || !Connections.areOne(context.sessionFactory()));
+            hasSpareConnections = Connections.areSpare(context.sessionFactory());
         }
         return hasSpareConnections;
     }

@@ -70,10 +70,13 @@ final class CatalogRefresher {
     private void rereadOnPool() {
         long began = System.nanoTime();
         try {
-            var _ = Connections.run(factory, connection -> {
+            Connections.Work<Boolean> reading = connection -> {
                 reread(connection);
                 return true;
-            });
+            };
+            var _ = Connections.areSpare(factory)
+                    ? Connections.run(factory, reading)
+                    : Connections.runInOpenTransaction(factory, reading);
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the database's catalog again", e);
         } finally {

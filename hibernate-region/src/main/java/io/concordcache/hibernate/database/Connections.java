@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.compat.connection.ConnectionSources;
 import io.concordcache.hibernate.compat.connection.StatementAuthor;
 import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
@@ -62,17 +63,26 @@ public final class Connections {
         }
     }
 
-    /** Returns whether two borrowers in a row get the same object, which no pool does. Sends nothing. */
-    @SuppressWarnings("ReferenceEquality") // one handle
-    public static boolean areOne(SessionFactoryImplementor factory) throws SQLException {
+    /** Returns false if all callers get one connection, as from a data source for tests, whose transaction nobody else may end. Sends nothing. */
+    public static boolean areSpare(SessionFactoryImplementor factory) throws SQLException {
+        ConnectionSources sources = ConnectionSources.of(factory);
         JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
-        Connection first = borrowHandle(access);
-        return first == borrowHandle(access);
+        return sources.hasSpareConnections()
+                && (sources.unlisted() == null || !areOne(borrowHandle(access), borrowHandle(access)));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one handle
+    private static boolean areOne(Connection first, @Nullable Connection second) {
+        return second != null && handleOf(first) == handleOf(second);
     }
 
     private static Connection borrowHandle(JdbcConnectionAccess access) throws SQLException {
         Connection connection = access.obtainConnection();
         access.releaseConnection(connection);
+        return connection;
+    }
+
+    private static Connection handleOf(Connection connection) {
         return connection instanceof DriverConnections.Observed proxy ? proxy.observedConnection() : connection;
     }
 
@@ -104,19 +114,19 @@ public final class Connections {
     }
 
     /** As {@link #run}, but throws if the data source returns the connection that a session is using, as one for tests may. */
-    @SuppressWarnings("ReferenceEquality") // one handle
     static <T> T runBeside(@Nullable Connection inUse, SessionFactoryImplementor factory, Work<T> work)
             throws SQLException {
         JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
         Connection connection = access.obtainConnection();
-        if (connection == inUse) { // the session may have released it meanwhile; a pool then has another
+        if (areOne(connection, inUse)) { // the session may have released it meanwhile; a pool then has another
+            Connection first = connection;
             try {
                 connection = access.obtainConnection();
             } finally {
-                access.releaseConnection(inUse);
+                access.releaseConnection(first);
             }
         }
-        if (connection == inUse) {
+        if (areOne(connection, inUse)) {
             access.releaseConnection(connection);
             throw new SQLException("the data source has returned a connection that a session may be using");
         }
