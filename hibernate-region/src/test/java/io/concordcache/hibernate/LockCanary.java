@@ -28,6 +28,9 @@ public enum LockCanary {
     }
 
     private SoftLockCommand.SoftLock weaken(SoftLockCommand.SoftLock lock) {
+        if (lock.slots().isEmpty() && lock.caches().isEmpty() && lock.prefixes().isEmpty()) {
+            return lock; // no writer's lock, but the question of the check before writing back
+        }
         return new SoftLockCommand.SoftLock(
                 lock.id(),
                 lock.ttlMillis(),
