@@ -4,6 +4,8 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Response.ProbeResult;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,6 +23,7 @@ final class JoinPolicy {
     private final BootstrapPolicy bootstrap;
     private final SeedList seeds;
     private final PeerSeedLists peerSeeds;
+    private boolean hasProbedAgain;
 
     JoinPolicy(MemberContext context, PeerSeedLists peerSeeds) {
         this.peerSeeds = peerSeeds;
@@ -119,6 +122,10 @@ final class JoinPolicy {
             if (knowsName(here)
                     || (!cluster.hasDynamicMembership()
                             && names(here.configuredMembers()).contains(self.name()))) {
+                if (!hasProbedAgain && mayPrecedeBootstrap(peers)) {
+                    hasProbedAgain = true;
+                    return Decision.NONE;
+                }
                 return lostDirectory(here);
             }
         }
@@ -130,6 +137,13 @@ final class JoinPolicy {
                 ? new Decision.Discard(self + " joins the cluster of " + other, context.nextIncarnation(), true)
                 : new Decision.Stop("the cluster of " + other + " already exists and " + self.id()
                         + " is not a member; start it with join, then run: concord members add " + self);
+    }
+
+    /** Only the initiator knows whom it has included, and one round of probes may reach it before the bootstrap and its follower afterwards. */
+    private boolean mayPrecedeBootstrap(ProbeResults peers) {
+        Member initiator = Collections.min(list(), Comparator.comparing(Member::name));
+        ProbeResult answer = peers.at(initiator);
+        return !initiator.equals(cluster.self()) && (answer == null || !answer.hasGroup());
     }
 
     private boolean knowsName(ProbeResult here) {

@@ -36,6 +36,27 @@ class MembershipDeciderTest {
     }
 
     @Test
+    void aFollowerThatAnswersAfterTheBootstrapDoesNotProveALostDirectory() {
+        MemberContext context = context(C, ClusterSettings.ALL, LostMajorityPolicy.WAIT);
+        ProbeResults straddling = peers(answer(C), answer(A), answer(B).in(-1, THREE));
+
+        MembershipDecider included = policy(context);
+        assertThat(included.decide(straddling, false, 0)).isEqualTo(Decision.NONE);
+        assertThat(included.decide(
+                        peers(
+                                answer(C),
+                                answer(A).in(-1, THREE).knowing(C),
+                                answer(B).in(-1, THREE)),
+                        false,
+                        1))
+                .isInstanceOf(Decision.Bootstrap.class);
+
+        MembershipDecider lost = policy(context);
+        assertThat(lost.decide(straddling, false, 0)).isEqualTo(Decision.NONE);
+        assertThat(lost.decide(straddling, false, 1)).isInstanceOf(Decision.Discard.class);
+    }
+
+    @Test
     void seedsWithEmptyDisksDoNotBootstrapBesideData() {
         MembershipDecider policy = policy(context(A.nextIncarnation(1), 3, LostMajorityPolicy.WAIT));
         ProbeResults peers = peers(
