@@ -27,9 +27,16 @@ public enum LockCanary {
                 });
     }
 
+    /** Returns false for the empty lock with which the check before writing back asks for writes. */
+    public static boolean isOfWriter(SoftLockCommand.SoftLock lock) {
+        return !(lock.slots().isEmpty()
+                && lock.caches().isEmpty()
+                && lock.prefixes().isEmpty());
+    }
+
     private SoftLockCommand.SoftLock weaken(SoftLockCommand.SoftLock lock) {
-        if (lock.slots().isEmpty() && lock.caches().isEmpty() && lock.prefixes().isEmpty()) {
-            return lock; // no writer's lock, but the question of the check before writing back
+        if (!isOfWriter(lock)) {
+            return lock;
         }
         return new SoftLockCommand.SoftLock(
                 lock.id(),

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.ForwardingStore;
+import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.SoftLockCommand;
@@ -82,7 +83,10 @@ class WriteSafeguardTest {
         return new ForwardingStore(new LocalStore(System::currentTimeMillis)) {
             @Override
             public Outcome execute(Command command) {
-                return super.execute(command instanceof SoftLockCommand.SoftLock lock ? sabotage.apply(lock) : command);
+                return super.execute(
+                        command instanceof SoftLockCommand.SoftLock lock && LockCanary.isOfWriter(lock)
+                                ? sabotage.apply(lock)
+                                : command);
             }
         };
     }

@@ -155,7 +155,10 @@ class LostFieldsTest {
                                         .getSingleResult());
 
         for (Function<Session, Holder> read : reads) {
-            assertAsUncached(kind.hasHits, session -> read.apply(session).get().text());
+            assertAsUncached(kind.hasHits, session -> {
+                session.setDefaultReadOnly(type == InElement.class); // others get no fetched bag from a result
+                return read.apply(session).get().text();
+            });
             nodes.get(0).inTransaction(session -> read.apply(session).name += "+");
             uncached.inSession(
                     session -> assertThat(session.find(type, id).get().text())
