@@ -188,7 +188,7 @@
     <!-- the oldest supported version; classes compiled against the newer one are tested with it -->
     <hibernate.oldest.version>6.6.59.Final</hibernate.oldest.version>
     <!-- a beta of the next major version, tested in the same way -->
-    <hibernate.preview.version>8.0.0.Beta1</hibernate.preview.version>
+    <hibernate.preview.version>8.0.0.CR2</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <infinispan.version>16.0.7</infinispan.version>
     <infinispan-annotations.version>16.0.9</infinispan-annotations.version>

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.reflect.DialectInternals;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -14,7 +15,6 @@ import org.hibernate.StaleStateException;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.dialect.lock.OptimisticEntityLockException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.InitializeCollectionEvent;
 import org.hibernate.exception.ConstraintViolationException;
@@ -50,7 +50,7 @@ public final class StaleEntryEvictor {
                 .filter(each -> each instanceof StaleStateException
                         || each instanceof ConstraintViolationException
                         || each instanceof DataException
-                        || each instanceof OptimisticEntityLockException)
+                        || DialectInternals.staleEntityOf(each) != null)
                 .findFirst()
                 .orElse(null);
         if (stale != null && !stale.equals(handled)) {
@@ -65,14 +65,14 @@ public final class StaleEntryEvictor {
 
     private void evictCauseOf(Throwable failure) {
         MappingMetamodelImplementor model = session.getFactory().getMappingMetamodel();
+        Object locked = DialectInternals.staleEntityOf(failure);
         if (failure instanceof StaleObjectStateException named
                 && named.getIdentifier() != null
                 && model.findEntityDescriptor(named.getEntityName()) != null) {
             evict(model.getEntityDescriptor(named.getEntityName()), named.getIdentifier());
-        } else if (failure instanceof OptimisticEntityLockException locking) {
-            EntityPersister entity =
-                    model.getEntityDescriptor(locking.getEntity().getClass());
-            evict(entity, entity.getIdentifier(locking.getEntity(), session));
+        } else if (locked != null) {
+            EntityPersister entity = model.getEntityDescriptor(locked.getClass());
+            evict(entity, entity.getIdentifier(locked, session));
         }
         // A batch names at most one of its rows.
         TransactionSync.of(session).locks().evictChanged();

@@ -16,7 +16,6 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.internal.FilterImpl;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
-import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcParameterBinding;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
@@ -106,10 +105,10 @@ final class ColumnObserver {
             if (arguments != null
                     && Coupling.RESULT_PUTS.isMemberOf(arguments[0])
                     && Coupling.RESULT_PUTS.getOrNull(arguments[0]) != null) {
-                SqlSelection[] columns = (SqlSelection[]) Coupling.RESULT_SELECTIONS.get(arguments[0]);
+                Object[] columns = (Object[]) Coupling.RESULT_SELECTIONS.get(arguments[0]);
                 for (int i = 0; i < columns.length; i++) {
                     if (columns[i] != null && !isImmutable(columns[i])) {
-                        columns[i] = decorate(columns[i], listener);
+                        columns[i] = decorateColumn(columns[i], listener);
                     }
                 }
             }
@@ -117,20 +116,20 @@ final class ColumnObserver {
         });
     }
 
-    private static boolean isImmutable(SqlSelection column) {
+    private static boolean isImmutable(Object column) {
         JdbcMapping type = typeOf(column);
         return type != null && ImmutableTypes.contains(type.getJdbcJavaType().getJavaTypeClass());
     }
 
-    private static @Nullable JdbcMapping typeOf(SqlSelection column) {
-        JdbcMappingContainer type = column.getExpressionType();
+    private static @Nullable JdbcMapping typeOf(Object column) {
+        JdbcMappingContainer type = (JdbcMappingContainer) Coupling.SELECTION_TYPE.getOrNull(column);
         return type != null && type.getJdbcTypeCount() == 1 ? type.getSingleJdbcMapping() : null;
     }
 
-    private static SqlSelection decorate(SqlSelection column, ColumnListener listener) {
+    private static Object decorateColumn(Object column, ColumnListener listener) {
         JdbcMapping type = typeOf(column);
         Consumer<Object> ofColumn = value -> listener.accept(type, value);
-        return Proxies.of(SqlSelection.class, column, (method, arguments, invocation) -> {
+        return Proxies.of(Coupling.SELECTION_TYPE.owner(), column, (method, arguments, invocation) -> {
             Object result = invocation.proceed();
             return result instanceof ValueExtractor<?> extractor ? new Extractor(extractor, ofColumn) : result;
         });

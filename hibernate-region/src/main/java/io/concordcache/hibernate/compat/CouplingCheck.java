@@ -59,7 +59,7 @@ public final class CouplingCheck {
             found.addAll(Coupling.missing(Coupling.Need.FROM_8));
         }
         found.addAll(LinkageCheck.missing());
-        Stream.of(DecoratedJdbcServices.class, ObservedConnection.class, FailureObserver.class)
+        Stream.of(ObservedConnection.class, FailureObserver.class)
                 .flatMap(decorator -> Stream.of(decorator.getMethods()))
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
                 .forEach(method ->

@@ -1,24 +1,23 @@
 package io.concordcache.hibernate.compat;
 
-import org.hibernate.dialect.Dialect;
-import org.hibernate.engine.jdbc.LobCreationContext;
-import org.hibernate.engine.jdbc.LobCreator;
-import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
-import org.hibernate.engine.jdbc.env.spi.ExtractedDatabaseMetaData;
+import io.concordcache.hibernate.compat.reflect.Proxies;
+import java.lang.StackWalker.Option;
+import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Set;
 import org.hibernate.engine.jdbc.env.spi.JdbcEnvironment;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
-import org.hibernate.engine.jdbc.spi.SqlExceptionHelper;
-import org.hibernate.engine.jdbc.spi.SqlStatementLogger;
 import org.hibernate.service.spi.Stoppable;
-import org.hibernate.sql.ast.spi.ParameterMarkerStrategy;
 import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the executors of statements. Not a dynamic proxy, because Hibernate asks it for the dialect all the time. Thread-safe. */
-@SuppressWarnings("serial") // as Hibernate's own, it is never serialized
-final class DecoratedJdbcServices implements JdbcServices, Stoppable {
-    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+/** Replaces the executors of statements. The methods that Hibernate calls all the time are forwarded without reflection. Thread-safe. */
+final class DecoratedJdbcServices implements InvocationHandler {
+    private static final StackWalker STACK =
+            StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO));
 
     private final JdbcServices target;
     private final JdbcSelectExecutor selects;
@@ -26,7 +25,7 @@ final class DecoratedJdbcServices implements JdbcServices, Stoppable {
     private final ProcedureObserver procedures;
     private volatile @Nullable JdbcEnvironment environmentOfCalls;
 
-    DecoratedJdbcServices(
+    private DecoratedJdbcServices(
             JdbcServices target,
             JdbcSelectExecutor selects,
             JdbcMutationExecutor mutations,
@@ -37,26 +36,39 @@ final class DecoratedJdbcServices implements JdbcServices, Stoppable {
         this.mutations = mutations;
     }
 
-    @Override
-    public JdbcSelectExecutor getJdbcSelectExecutor() {
-        return selects;
+    static JdbcServices of(
+            JdbcServices target,
+            JdbcSelectExecutor selects,
+            JdbcMutationExecutor mutations,
+            ProcedureObserver procedures) {
+        Class<?>[] types = target instanceof Stoppable
+                ? new Class<?>[] {JdbcServices.class, Stoppable.class}
+                : new Class<?>[] {JdbcServices.class};
+        return (JdbcServices) Proxy.newProxyInstance(
+                JdbcServices.class.getClassLoader(),
+                types,
+                new DecoratedJdbcServices(target, selects, mutations, procedures));
+    }
+
+    static boolean isInstance(Object service) {
+        return service instanceof Proxy && Proxy.getInvocationHandler(service) instanceof DecoratedJdbcServices;
     }
 
     @Override
-    public JdbcMutationExecutor getJdbcMutationExecutor() {
-        return mutations;
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        return switch (method.getName()) {
+            case "getJdbcSelectExecutor" -> selects;
+            case "getJdbcMutationExecutor" -> mutations;
+            case "getJdbcEnvironment" -> environment();
+            case "getDialect" -> target.getDialect();
+            case "getSqlStatementLogger" -> target.getSqlStatementLogger();
+            case "getSqlExceptionHelper" -> target.getSqlExceptionHelper();
+            default -> new Proxies.Invocation(target, method, arguments).proceed();
+        };
     }
 
-    @Override
-    public void stop() {
-        if (target instanceof Stoppable service) {
-            service.stop();
-        }
-    }
-
-    @Override
-    public JdbcEnvironment getJdbcEnvironment() {
-        if (!procedures.hasSeenCall() || !ProcedureObserver.isCall(STACK.getCallerClass())) {
+    private JdbcEnvironment environment() {
+        if (!procedures.hasSeenCall() || !isAskedByCall()) {
             return target.getJdbcEnvironment();
         }
         JdbcEnvironment known = environmentOfCalls;
@@ -67,38 +79,11 @@ final class DecoratedJdbcServices implements JdbcServices, Stoppable {
         return known;
     }
 
-    @Override
-    public JdbcConnectionAccess getBootstrapJdbcConnectionAccess() {
-        return target.getBootstrapJdbcConnectionAccess();
-    }
-
-    @Override
-    public Dialect getDialect() {
-        return target.getDialect();
-    }
-
-    @Override
-    public SqlStatementLogger getSqlStatementLogger() {
-        return target.getSqlStatementLogger();
-    }
-
-    @Override
-    public ParameterMarkerStrategy getParameterMarkerStrategy() {
-        return target.getParameterMarkerStrategy();
-    }
-
-    @Override
-    public SqlExceptionHelper getSqlExceptionHelper() {
-        return target.getSqlExceptionHelper();
-    }
-
-    @Override
-    public ExtractedDatabaseMetaData getExtractedMetaDataSupport() {
-        return target.getExtractedMetaDataSupport();
-    }
-
-    @Override
-    public LobCreator getLobCreator(LobCreationContext context) {
-        return target.getLobCreator(context);
+    private static boolean isAskedByCall() {
+        return STACK.walk(frames -> frames.map(StackFrame::getDeclaringClass)
+                .dropWhile(each -> each == DecoratedJdbcServices.class || Proxy.isProxyClass(each))
+                .findFirst()
+                .filter(ProcedureObserver::isCall)
+                .isPresent());
     }
 }

@@ -28,14 +28,12 @@ import org.hibernate.service.Service;
 import org.hibernate.service.ServiceRegistry;
 import org.hibernate.service.spi.ServiceBinding;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
-import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.model.MutationOperationGroup;
-import org.hibernate.sql.model.jdbc.JdbcUpdateMutation;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducerProvider;
 import org.hibernate.tool.schema.spi.SchemaManagementTool;
@@ -95,7 +93,7 @@ public final class ServiceDecorators {
 
     public static boolean isDecorated(Object service) {
         return Proxies.isProxy(service)
-                || service instanceof DecoratedJdbcServices
+                || DecoratedJdbcServices.isInstance(service)
                 || service instanceof SchemaToolDecorator.StandardTool;
     }
 
@@ -126,7 +124,7 @@ public final class ServiceDecorators {
         public boolean arePlainUpdates() {
             return IntStream.range(0, operations.getNumberOfOperations())
                     .mapToObj(i -> Coupling.MUTATION_OPERATION.getOrNull(operations, i))
-                    .allMatch(each -> each != null && each.getClass() == JdbcUpdateMutation.class);
+                    .allMatch(each -> each != null && each.getClass() == Coupling.PLAIN_UPDATE.owner());
         }
 
         @Override
@@ -179,7 +177,7 @@ public final class ServiceDecorators {
             return result instanceof JdbcValuesMappingProducer producer
                             && Coupling.BUILD_PRODUCER.hasName(method)
                             && listeners.apply((SessionFactoryImplementor) arguments[1]) != null
-                    ? GeneratedSelect.mark(producer, (SelectStatement) arguments[0])
+                    ? GeneratedSelect.mark(producer, arguments[0])
                     : result;
         });
     }
@@ -196,7 +194,7 @@ public final class ServiceDecorators {
                         method,
                         arguments,
                         ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
-        return new DecoratedJdbcServices(services, selects, mutations, procedures);
+        return DecoratedJdbcServices.of(services, selects, mutations, procedures);
     }
 
     private @Nullable Object aroundStatement(

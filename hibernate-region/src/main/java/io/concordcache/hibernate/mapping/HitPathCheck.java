@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.io.Serializable;
 import java.sql.Blob;
@@ -79,7 +80,7 @@ public final class HitPathCheck {
                 && id.getProperty(0).getValue() instanceof ToOne
                 && Objects.equals(
                         id.getComponentClassName(), target.getRootClass().getClassName())
-                && !property.getCascadeStyle().hasOrphanDelete()) {
+                && !ModelInternals.deletesOrphans(property)) {
             key = id.getProperty(0).getValue();
         }
         return key instanceof ToOne back

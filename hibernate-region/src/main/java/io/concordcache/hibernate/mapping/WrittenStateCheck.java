@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.reflect.DialectInternals;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import java.util.List;
@@ -173,7 +174,8 @@ public interface WrittenStateCheck {
             return (state, columns) -> false;
         }
         Class<?> declared = type.getReturnedClass();
-        boolean losesEmptyText = value.getMetadata().getDatabase().getDialect().isEmptyStringTreatedAsNull();
+        boolean losesEmptyText = DialectInternals.storesEmptyStringAsNull(
+                value.getMetadata().getDatabase().getDialect());
         String name = columnName(value, entity);
         return (state, columns) -> state != null
                 && declared.isInstance(state)

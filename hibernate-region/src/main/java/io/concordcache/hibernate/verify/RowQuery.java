@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.compat.reflect.DialectInternals;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.database.RowSelector;
 import java.sql.PreparedStatement;
@@ -106,8 +107,8 @@ final class RowQuery {
     }
 
     private int maxKeys(boolean isComposite) {
-        int parameters = dialect.getParameterCountLimit();
-        boolean isLimited = dialect.getInExpressionCountLimit() > 0 || (parameters > 0 && parameters < MAX_KEYS);
+        int parameters = DialectInternals.maxParameters(dialect);
+        boolean isLimited = DialectInternals.limitsInLists(dialect) || (parameters > 0 && parameters < MAX_KEYS);
         return isComposite || isLimited ? FEW_KEYS : MAX_KEYS;
     }
 
@@ -169,7 +170,7 @@ final class RowQuery {
         }
         StringBuilder sql = new StringBuilder(select.toString())
                 .append(IntStream.range(0, parts.size())
-                        .mapToObj(i -> "select " + i + " as n" + dialect.getFromDualForSelectOnly())
+                        .mapToObj(i -> "select " + i + " as n" + DialectInternals.fromDual(dialect))
                         .collect(Collectors.joining(" union all ", "(", ") p")));
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);

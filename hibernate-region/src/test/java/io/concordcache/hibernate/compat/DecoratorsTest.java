@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class DecoratorsTest extends DecoratorFixture {
     @Test
     void theServicesReplaceOnlyTheExecutors() throws ReflectiveOperationException {
-        JdbcServices decorator = new DecoratedJdbcServices(
+        JdbcServices decorator = DecoratedJdbcServices.of(
                 recording(JdbcServices.class),
                 (JdbcSelectExecutor) sample(JdbcSelectExecutor.class),
                 (JdbcMutationExecutor) sample(JdbcMutationExecutor.class),

@@ -6,6 +6,7 @@ import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.OneToMany;
 import java.lang.reflect.Field;
+import java.util.Map;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -110,8 +111,8 @@ final class DirectCalls {
         }
         setRetrieveMode(CacheRetrieveMode.BYPASS); // for eager associations
         Object entity = session instanceof Session stateful
-                ? stateful.find(step.type(), step.key(), LockModeType.PESSIMISTIC_WRITE)
-                : ((StatelessSession) session).get(step.type(), step.key(), LockMode.PESSIMISTIC_WRITE);
+                ? stateful.find(step.type(), step.key(), LockModeType.PESSIMISTIC_WRITE, Map.of())
+                : ((StatelessSession) session).get(step.type().getName(), step.key(), LockMode.PESSIMISTIC_WRITE);
         setRetrieveMode(CacheRetrieveMode.USE);
         return Attributes.print(entity, 0);
     }

@@ -21,8 +21,6 @@ import org.hibernate.graph.Graph;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.sql.ast.spi.SqlAliasBaseManager;
-import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
 import org.hibernate.sql.results.graph.collection.internal.SelectEagerCollectionFetch;
@@ -54,12 +52,11 @@ public final class FetchPlans {
         arguments[6] = new LockOptions(LockMode.NONE);
         arguments[7] = parameters;
         if (types.length > 9) {
-            arguments[8] = new SqlAliasBaseManager();
+            arguments[8] = Coupling.NEW_ALIASES.newInstance();
         }
         arguments[types.length - 1] = session.getFactory();
-        SelectStatement select =
-                (SelectStatement) Objects.requireNonNull(Coupling.LOADER_SELECT.getOrNull(entity, arguments));
-        return (FetchParent) select.getDomainResultDescriptors().get(0);
+        Object select = Objects.requireNonNull(Coupling.LOADER_SELECT.getOrNull(entity, arguments));
+        return (FetchParent) ((List<?>) Coupling.SELECT_RESULTS.get(select)).getFirst();
     }
 
     /** Returns whether a load initializes the part. A collection that gets its own statement claims to be delayed. */

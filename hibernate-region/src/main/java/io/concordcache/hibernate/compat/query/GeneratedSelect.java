@@ -1,13 +1,14 @@
 package io.concordcache.hibernate.compat.query;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.RelocatingClassLoader;
+import java.util.List;
 import java.util.Set;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.query.spi.Limit;
 import org.hibernate.query.sqm.internal.SqmJdbcExecutionContextAdapter;
-import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.results.graph.FetchParent;
@@ -22,24 +23,18 @@ import org.slf4j.LoggerFactory;
 /** Marks a statement that Hibernate has generated from the mapping, and carries its shape to each execution. Immutable. */
 public final class GeneratedSelect implements JdbcValuesMappingProducer {
     private static final Logger LOG = LoggerFactory.getLogger(GeneratedSelect.class);
+    private static final SelectAnalysis.Analyzer ANALYZER =
+            (SelectAnalysis.Analyzer) RelocatingClassLoader.newTreeAnalyzer();
 
     private final JdbcValuesMappingProducer producer;
-
-    /** Only an execution tells which of the two the statement is. */
-    private final SelectShape asQuery;
-
-    private final SelectShape asLoader;
+    private final SelectAnalysis analysis;
     private final boolean hasAggregate;
-    private final boolean limitsOwners;
-    private final ResultShape result;
 
-    private GeneratedSelect(JdbcValuesMappingProducer producer, SelectStatement statement) {
+    private GeneratedSelect(JdbcValuesMappingProducer producer, Object statement) {
         this.producer = producer;
-        asQuery = SelectAnalyzer.ofQuery(statement);
-        asLoader = SelectAnalyzer.ofLoader(statement);
-        result = ResultShape.of(statement);
-        limitsOwners = SelectAnalyzer.pageOf(statement) != null;
-        hasAggregate = statement.getDomainResultDescriptors().stream().anyMatch(GeneratedSelect::hasAggregate);
+        analysis = ANALYZER.analyze(statement);
+        hasAggregate =
+                ((List<?>) Coupling.SELECT_RESULTS.get(statement)).stream().anyMatch(GeneratedSelect::hasAggregate);
     }
 
     /** A shallow cache layout stores only an entity's identifier. */
@@ -64,11 +59,11 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
 
     public static ResultShape resultShapeOf(JdbcOperationQuery select) {
         return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated
-                ? generated.result
+                ? generated.analysis.result()
                 : ResultShape.UNKNOWN;
     }
 
-    public static JdbcValuesMappingProducer mark(JdbcValuesMappingProducer producer, SelectStatement statement) {
+    public static JdbcValuesMappingProducer mark(JdbcValuesMappingProducer producer, Object statement) {
         try {
             return new GeneratedSelect(producer, statement);
         } catch (RuntimeException e) {
@@ -82,12 +77,13 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
         if (!(QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated)) {
             return null;
         }
-        SelectShape shape =
-                execution instanceof SqmJdbcExecutionContextAdapter ? generated.asQuery : generated.asLoader;
+        SelectShape shape = execution instanceof SqmJdbcExecutionContextAdapter
+                ? generated.analysis.asQuery()
+                : generated.analysis.asLoader();
         Limit limit = execution.getQueryOptions().getLimit();
         return limit == null
                         || limit.isEmpty()
-                        || generated.limitsOwners
+                        || generated.analysis.limitsOwners()
                         || shape.collections().isEmpty()
                 ? shape
                 : shape.truncated();

@@ -1,12 +1,15 @@
 package io.concordcache.hibernate.compat.reflect;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Reads the symbolic references of a class file (JVM specification, section 4.4). */
+/** Reads and renames the symbolic references of a class file (JVM specification, section 4.4). */
 final class ConstantPool {
     private static final int UTF8 = 1;
     private static final int CLASS = 7;
@@ -54,5 +57,31 @@ final class ConstantPool {
             }
         }
         return references;
+    }
+
+    /** Returns a copy of a class file with other names, descriptors and string constants. */
+    static byte[] replaceTexts(byte[] classFile, UnaryOperator<String> replacement) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(classFile));
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(copy);
+        out.writeLong(in.readLong()); // magic number and version
+        int count = in.readUnsignedShort();
+        out.writeShort(count);
+        for (int i = 1; i < count; i++) {
+            int tag = in.readUnsignedByte();
+            out.writeByte(tag);
+            switch (tag) {
+                case UTF8 -> out.writeUTF(replacement.apply(in.readUTF()));
+                case CLASS, 8, 16, 19, 20 -> out.write(in.readNBytes(2));
+                case 15 -> out.write(in.readNBytes(3));
+                case 5, 6 -> {
+                    out.write(in.readNBytes(8));
+                    i++;
+                }
+                default -> out.write(in.readNBytes(4));
+            }
+        }
+        out.write(in.readAllBytes());
+        return copy.toByteArray();
     }
 }

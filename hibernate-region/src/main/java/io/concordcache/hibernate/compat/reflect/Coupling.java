@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat.reflect;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Member;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,45 @@ public enum Coupling {
     ENTITY_METAMODEL(Need.BEFORE_7_2, "persister.entity.EntityPersister#getEntityMetamodel/0"),
     EVENT_SESSION(Need.ALWAYS, "event.spi.AbstractEvent#getSession/0"),
     FETCHES(Need.ALWAYS, "sql.results.graph.FetchParent#getFetches/0"),
+    SELECT_RESULTS(
+            Need.ALWAYS,
+            "sql.ast.tree.select.SelectStatement#getDomainResultDescriptors/0",
+            "sql.ast.spi.query.select.SelectStatement#getDomainResultDescriptors/0"),
+    SELECTION_TYPE(
+            Need.ALWAYS,
+            "sql.ast.spi.SqlSelection#getExpressionType/0",
+            "sql.ast.spi.query.select.SqlSelection#getExpressionType/0"),
+    CASCADE_STYLE(Need.ALWAYS, "mapping.Property#getCascadeStyle/0"),
+    DELETES_ORPHANS(
+            Need.ALWAYS, "engine.spi.CascadeStyle#hasOrphanDelete/0", "cascade.spi.CascadeStyle#hasOrphanDelete/0"),
+
+    PARAMETER_LIMITS(Need.FROM_8, "dialect.Dialect#getParameterLimits/0"),
+    MAX_PARAMETERS(
+            Need.ALWAYS,
+            "dialect.jdbc.spi.ParameterLimits#parameterCountLimit/0",
+            "dialect.Dialect#getParameterCountLimit/0"),
+    MAX_IN_LIST(
+            Need.ALWAYS,
+            "dialect.jdbc.spi.ParameterLimits#inExpressionCountLimit/0",
+            "dialect.Dialect#getInExpressionCountLimit/0"),
+    SINGLE_ROW_TABLE(Need.FROM_8, "dialect.Dialect#getSingleRowTableSupport/0"),
+    FROM_DUAL(
+            Need.ALWAYS,
+            "dialect.sql.ast.spi.SingleRowTableSupport#getSelectOnlyFromClause/0",
+            "dialect.Dialect#getFromDualForSelectOnly/0"),
+    STRING_SEMANTICS(Need.FROM_8, "dialect.Dialect#getStringValueSemantics/0"),
+    EMPTY_STRING_IS_NULL(
+            Need.ALWAYS,
+            "dialect.type.spi.StringValueSemantics#treatsEmptyStringAsNull/0",
+            "dialect.Dialect#isEmptyStringTreatedAsNull/0"),
+    FAILED_VERSION_CHECK(
+            Need.ALWAYS,
+            "dialect.lock.OptimisticEntityLockException#new/2",
+            "dialect.lock.internal.OptimisticEntityLockException#new/2"),
+    LOCKED_ENTITY(
+            Need.ALWAYS,
+            "dialect.lock.LockingStrategyException#getEntity/0",
+            "dialect.lock.spi.LockingStrategyException#getEntity/0"),
 
     MAPPING_PRODUCER(
             Need.ALWAYS,
@@ -38,8 +78,18 @@ public enum Coupling {
     MUTATION_TARGET(Need.ALWAYS, "sql.model.MutationOperationGroup#getMutationTarget/0"),
     MUTATION_TYPE(Need.ALWAYS, "sql.model.MutationOperationGroup#getMutationType/0"),
     MUTATION_OPERATION(Need.ALWAYS, "sql.model.MutationOperationGroup#getOperation/int"),
-    MUTATION_TABLE(Need.ALWAYS, "sql.model.MutationOperation#getTableDetails/0"),
-    MUTATION_ROLE(Need.ALWAYS, "sql.model.GraphMutationTarget#getRolePath/0", "sql.model.MutationTarget#getRolePath/0"),
+    MUTATION_TABLE(
+            Need.ALWAYS,
+            "sql.model.MutationOperation#getTableDetails/0",
+            "sql.spi.mutation.MutationOperation#getTableDetails/0"),
+    PLAIN_UPDATE(
+            Need.ALWAYS, "sql.model.jdbc.JdbcUpdateMutation#new/6", "sql.spi.mutation.jdbc.JdbcUpdateMutation#new/6"),
+    BOUND_PARAMETER(Need.ALWAYS, "engine.jdbc.mutation.spi.Binding#getValueDescriptor/0"),
+    PARAMETER_USAGE(
+            Need.ALWAYS,
+            "sql.model.jdbc.JdbcValueDescriptor#getUsage/0",
+            "sql.spi.mutation.jdbc.JdbcValueDescriptor#getUsage/0"),
+    MUTATION_ROLE(Need.ALWAYS, "sql.model.MutationTarget#getRolePath/0"),
     SCHEMA_TARGET(Need.ALWAYS, "tool.schema.internal.HibernateSchemaManagementTool#customTarget"),
     COORDINATOR_BUILDER(
             Need.ALWAYS,
@@ -115,6 +165,7 @@ public enum Coupling {
             Need.ALWAYS,
             "loader.ast.internal.LoaderSelectBuilder#createSelect/10",
             "loader.ast.internal.LoaderSelectBuilder#createSelect/9"),
+    NEW_ALIASES(Need.ALWAYS, "sql.ast.spi.SqlAliasBaseManager#new/0", "sql.ast.spi.creation.SqlAliasBaseManager#new/0"),
     EAGER_COLLECTIONS(Need.ALWAYS, "engine.internal.StatefulPersistenceContext#nonlazyCollections"),
     TREATED_SUBGRAPHS(Need.FROM_8, "graph.spi.GraphImplementor#getTreatedSubgraphs/0"),
     GRAPH_NODE_OPTIONS(Need.FROM_8, "graph.AttributeNode#getOptions/0"),
@@ -190,6 +241,20 @@ public enum Coupling {
 
     public Member member() {
         return Objects.requireNonNull(member, description);
+    }
+
+    /** Returns the class that declares the member. */
+    public Class<?> owner() {
+        return member().getDeclaringClass();
+    }
+
+    /** Calls the constructor. */
+    public Object newInstance(Object... arguments) {
+        try {
+            return ((Constructor<?>) member()).newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot call " + description, e);
+        }
     }
 
     /** Reads the field, or calls the method. */

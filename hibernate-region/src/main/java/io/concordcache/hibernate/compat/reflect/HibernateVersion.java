@@ -6,10 +6,10 @@ import org.hibernate.Version;
 
 /** The version of the Hibernate on the class path. */
 public final class HibernateVersion {
-    public static final String SUPPORTED = "Hibernate ORM 6.6 to 7.4, and 8.0.0.Beta1";
+    public static final String SUPPORTED = "Hibernate ORM 6.6 to 7.4, and 8.0.0.CR2";
     public static final String CURRENT = Version.getVersionString();
 
-    private static final Pattern TESTED = Pattern.compile("(6\\.6|7\\.[0-4])\\.\\d+\\.Final.*|8\\.0\\.0\\.Beta1");
+    private static final Pattern TESTED = Pattern.compile("(6\\.6|7\\.[0-4])\\.\\d+\\.Final.*|8\\.0\\.0\\.CR2");
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})");
 
     private HibernateVersion() {}

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.compat.reflect;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -18,7 +17,7 @@ public final class LinkageCheck {
     private static final String MODULE = "io/concordcache/hibernate/";
     private static final String HIBERNATE = "org/hibernate/";
 
-    /** All other classes are reachable from these. */
+    /** All other classes are reachable from these, or from the analyzer of syntax trees. */
     private static final List<String> ENTRY_POINTS =
             List.of("ConcordIntegrator", "RegionFactorySelector", "OutboxMapping", "SqlChanges");
 
@@ -31,15 +30,17 @@ public final class LinkageCheck {
     public static Set<String> missing() {
         LinkageCheck check = new LinkageCheck();
         ENTRY_POINTS.forEach(name -> check.visit(new ConstantPool.Reference(MODULE + name, "", "")));
+        check.visit(new ConstantPool.Reference(RelocatingClassLoader.ENTRY_POINT, "", ""));
         return check.missing;
     }
 
     private void visit(ConstantPool.Reference reference) {
         String owner = reference.owner();
         if (owner.startsWith(MODULE) && visited.add(owner)) {
-            try (InputStream file = LinkageCheck.class.getResourceAsStream("/" + owner + ".class")) {
+            try {
+                byte[] file = RelocatingClassLoader.classFile(owner);
                 if (file != null) {
-                    ConstantPool.references(file.readAllBytes()).forEach(this::visit);
+                    ConstantPool.references(file).forEach(this::visit);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read the class file of " + owner, e);

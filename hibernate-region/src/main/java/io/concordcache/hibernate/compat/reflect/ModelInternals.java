@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class ModelInternals {
     private ModelInternals() {}
 
+    public static boolean deletesOrphans(Property property) {
+        return (Boolean) Coupling.DELETES_ORPHANS.get(Coupling.CASCADE_STYLE.get(property));
+    }
+
     public static boolean isUpdatable(Property property) {
         return (Boolean) Coupling.PROPERTY_IS_UPDATABLE.get(property);
     }

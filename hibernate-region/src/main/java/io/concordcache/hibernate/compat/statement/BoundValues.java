@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat.statement;
 
+import io.concordcache.hibernate.compat.reflect.Coupling;
 import java.util.HashMap;
 import java.util.Map;
 import org.hibernate.engine.jdbc.mutation.ParameterUsage;
@@ -13,7 +14,8 @@ public record BoundValues(Map<String, @Nullable Object> assigned, Map<String, @N
         BoundValues values = new BoundValues(new HashMap<>(), new HashMap<>());
         if (group != null) {
             for (Binding binding : group.getBindings()) {
-                (binding.getValueDescriptor().getUsage() == ParameterUsage.SET ? values.assigned : values.restrictions)
+                Object usage = Coupling.PARAMETER_USAGE.get(Coupling.BOUND_PARAMETER.get(binding));
+                (usage == ParameterUsage.SET ? values.assigned : values.restrictions)
                         .put(binding.getColumnName(), binding.getValue());
             }
         }

@@ -1,4 +1,4 @@
-package io.concordcache.hibernate.compat.query;
+package io.concordcache.hibernate.compat.tree;
 
 import java.util.List;
 import java.util.Set;

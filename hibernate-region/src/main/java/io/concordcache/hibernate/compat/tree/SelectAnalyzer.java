@@ -1,5 +1,6 @@
-package io.concordcache.hibernate.compat.query;
+package io.concordcache.hibernate.compat.tree;
 
+import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.compat.query.SelectShape.Coverage;
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;

@@ -1,0 +1,14 @@
+package io.concordcache.hibernate.compat.query;
+
+/**
+ * What the syntax tree of a select shows. Only an execution tells whether it is a query or a loader. Immutable.
+ *
+ * @param limitsOwners whether a limit applies to the owners of fetched collections, and not to the rows
+ */
+public record SelectAnalysis(SelectShape asQuery, SelectShape asLoader, ResultShape result, boolean limitsOwners) {
+    /** Thread-safe. */
+    public interface Analyzer {
+        /** @param statement Hibernate's {@code SelectStatement} */
+        SelectAnalysis analyze(Object statement);
+    }
+}
