@@ -56,6 +56,20 @@ final class PrimaryTracker {
 
     /** Must precede the first statement of a borrowed connection. Never throws, and leaves the connection's transaction as it is. */
     Origin originOf(Connection connection, Baseline baseline) {
+        Origin known = knownOriginOf(connection);
+        return known != null ? known : findOrigin(connection, baseline);
+    }
+
+    /** Most pools unwrap directly to the driver's connection, and proving that nothing lies below it costs more than finding it here. */
+    private @Nullable Origin knownOriginOf(Connection connection) {
+        try {
+            return connection.unwrap(Connection.class) instanceof Connection inner ? origins.get(inner) : null;
+        } catch (SQLException | RuntimeException | AbstractMethodError _) {
+            return null;
+        }
+    }
+
+    private Origin findOrigin(Connection connection, Baseline baseline) {
         Connection driver = DriverConnections.of(connection);
         Origin origin = origins.get(driver);
         if (origin != null) {

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** Finds the statements that switch a connection to another database, schema, search path or role. */
 final class SwitchStatements {
     private static final List<String> FIRST_WORDS = List.of("set", "use", "alter");
+
+    private static final int MAX_REMEMBERED_LENGTH = 4_096;
+
+    /** Texts that cannot switch, by their hash codes. A race only repeats a scan. */
+    private static final @Nullable String[] HARMLESS = new String[256];
+
     private static final List<String> MODIFIERS = List.of("session", "local", "current");
     private static final List<String> PATHS = List.of("search_path", "schema_search_path");
     private static final List<String> SCHEMAS = List.of("schema", "current_schema");
@@ -24,6 +30,18 @@ final class SwitchStatements {
 
     /** Rules out ordinary statements without reading them. */
     static boolean maySwitch(String sql) {
+        int slot = Math.floorMod(sql.hashCode(), HARMLESS.length);
+        if (sql.equals(HARMLESS[slot])) {
+            return false;
+        }
+        boolean maySwitch = scan(sql);
+        if (!maySwitch && sql.length() <= MAX_REMEMBERED_LENGTH) {
+            HARMLESS[slot] = sql;
+        }
+        return maySwitch;
+    }
+
+    private static boolean scan(String sql) {
         int at = 0;
         while (at < sql.length() && !Character.isLetter(sql.charAt(at))) {
             if (sql.startsWith("/*", at) && sql.indexOf("*/", at) > 0 && isPlainComment(sql, at)) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reports one borrowed connection to the checks of the caches on its database. Confined to the connection's thread. */
+/**
+ * Reports one borrowed connection to the checks of the caches on its database. It runs for each statement, so its loops allocate no iterators.
+ * Confined to the connection's thread.
+ */
 final class ConnectionChecks {
     private final Audience audience;
     private final Connection target;
@@ -25,7 +28,7 @@ final class ConnectionChecks {
     private long catalogVersion;
 
     /** For each cache with JTA, the version of its catalog before the first statement that has no answer yet. */
-    private final Map<Subscriber, Long> jtaVersions = new HashMap<>(0);
+    private @Nullable Map<Subscriber, Long> jtaVersions;
 
     ConnectionChecks(Audience audience, Connection target) {
         this.audience = audience;
@@ -36,8 +39,9 @@ final class ConnectionChecks {
     List<CheckedConnection> checked() {
         if (checked == null) {
             checked = new ArrayList<>(1);
-            for (Subscriber subscriber : audience.subscribers()) {
-                DatabaseCheck check = subscriber.check();
+            List<Subscriber> subscribers = audience.subscribers();
+            for (int i = 0; i < subscribers.size(); i++) {
+                DatabaseCheck check = subscribers.get(i).check();
                 CheckedConnection watched = check == null ? null : check.watch(target);
                 if (watched != null) {
                     checked.add(watched);
@@ -57,8 +61,9 @@ final class ConnectionChecks {
 
     private long catalogVersion() {
         long sum = 0;
-        for (Subscriber subscriber : audience.subscribers()) {
-            DatabaseCheck check = subscriber.check();
+        List<Subscriber> subscribers = audience.subscribers();
+        for (int i = 0; i < subscribers.size(); i++) {
+            DatabaseCheck check = subscribers.get(i).check();
             sum += check == null ? 0 : check.catalogVersion();
         }
         return sum;
@@ -66,11 +71,17 @@ final class ConnectionChecks {
 
     void beforeStatement(String sql, Parameters parameters) {
         beforeUse();
-        for (CheckedConnection each : checked()) {
-            each.beforeStatement(sql, parameters::get);
+        List<CheckedConnection> watched = checked();
+        for (int i = 0; i < watched.size(); i++) {
+            watched.get(i).beforeStatement(sql, parameters::get);
         }
-        for (Subscriber subscriber : audience.subscribers()) {
-            if (subscriber.jta() != null && !checked().isEmpty() && subscriber.check() instanceof DatabaseCheck check) {
+        List<Subscriber> subscribers = audience.subscribers();
+        for (int i = 0; i < subscribers.size(); i++) {
+            Subscriber subscriber = subscribers.get(i);
+            if (subscriber.jta() != null && !watched.isEmpty() && subscriber.check() instanceof DatabaseCheck check) {
+                if (jtaVersions == null) {
+                    jtaVersions = new HashMap<>();
+                }
                 jtaVersions.putIfAbsent(subscriber, check.catalogVersion());
             }
         }
@@ -78,15 +89,18 @@ final class ConnectionChecks {
 
     void afterAnswer(@Nullable Object result) throws SQLException {
         mayHaveWritten |= !(result instanceof ResultSet);
-        checked().forEach(CheckedConnection::afterAnswer);
-        if (!jtaVersions.isEmpty() && !(result instanceof ResultSet)) {
+        List<CheckedConnection> watched = checked();
+        for (int i = 0; i < watched.size(); i++) {
+            watched.get(i).afterAnswer();
+        }
+        if (jtaVersions != null && !(result instanceof ResultSet)) {
             for (Map.Entry<Subscriber, Long> each : jtaVersions.entrySet()) {
                 if (JtaWrites.current(each.getKey()) instanceof JtaWrites jta) {
                     jta.onWrite(each.getKey(), each.getValue());
                 }
             }
         }
-        jtaVersions.clear();
+        jtaVersions = null;
     }
 
     /** Ends a transaction. Returns whether it may have written through a cascade or trigger that was not known then. */

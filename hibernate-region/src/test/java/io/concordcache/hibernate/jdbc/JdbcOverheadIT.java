@@ -56,7 +56,9 @@ class JdbcOverheadIT extends ShopFixture {
 
     @Test
     void selectByKey() throws SQLException {
-        compare("warm-up", 300, JdbcOverheadIT::select);
+        for (int i = 0; i < 3; i++) { // on two cores, the JIT compiler needs most of this time
+            compare("warm-up", 300, JdbcOverheadIT::select);
+        }
         compare("select by key", 500, JdbcOverheadIT::select);
         assertThat(isHit(writer, ShopFixture::view)).isTrue();
     }

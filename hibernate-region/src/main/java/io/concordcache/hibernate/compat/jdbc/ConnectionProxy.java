@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the calls of a connection to its advice. */
+/** Passes the calls of a connection to its advice. The calls that every query makes avoid reflection, which is measurably slower. */
 public final class ConnectionProxy implements InvocationHandler {
     private final Connection target;
     private final ConnectionAdvice advice;
@@ -70,7 +70,14 @@ public final class ConnectionProxy implements InvocationHandler {
                 }
                 advice.rollback(DriverProxies.call(target, method, null));
             }
-            case "close" -> advice.close(DriverProxies.call(target, method, arguments));
+            case "close" ->
+                advice.close(() -> {
+                    target.close();
+                    return null;
+                });
+            case "prepareStatement" -> {
+                return newStatement((Connection) proxy, method, arguments);
+            }
             case "abort" -> {
                 var _ = DriverProxies.forward(target, method, arguments);
                 advice.afterAbort();
@@ -112,15 +119,25 @@ public final class ConnectionProxy implements InvocationHandler {
             case "getCopyAPI", "getQueryExecutor", "getFastpathAPI" -> advice.beforeEscape();
             default -> {
                 if (Statement.class.isAssignableFrom(method.getReturnType())) { // includes a driver's own methods
-                    StatementAdvice observer =
-                            advice.newStatement(arguments != null && arguments[0] instanceof String sql ? sql : null);
-                    return DriverProxies.forward(target, method, arguments) instanceof Statement statement
-                            ? new StatementProxy(statement, proxy, advice, observer).proxy()
-                            : null;
+                    return newStatement(proxy, method, arguments);
                 }
             }
         }
         return DriverProxies.forward(target, method, arguments);
+    }
+
+    private @Nullable Object newStatement(Connection proxy, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        String sql = arguments != null && arguments[0] instanceof String text ? text : null;
+        StatementAdvice observer = advice.newStatement(sql);
+        Object created = sql != null
+                        && method.getParameterCount() == 1
+                        && method.getName().equals("prepareStatement")
+                ? target.prepareStatement(sql)
+                : DriverProxies.forward(target, method, arguments);
+        return created instanceof Statement statement
+                ? new StatementProxy(statement, proxy, advice, observer).proxy()
+                : null;
     }
 
     @SuppressWarnings("ReferenceEquality") // one object

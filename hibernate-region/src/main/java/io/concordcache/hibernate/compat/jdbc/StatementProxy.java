@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.JDBCType;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -44,9 +45,11 @@ final class StatementProxy implements InvocationHandler {
         String name = method.getName();
         switch (name) {
             case "execute", "executeQuery", "executeUpdate", "executeLargeUpdate" -> {
-                return observeRows(
-                        proxy,
-                        advice.execute(sqlOf(arguments), parameters, DriverProxies.call(target, method, arguments)));
+                DriverCall call =
+                        arguments == null && name.equals("executeQuery") && target instanceof PreparedStatement prepared
+                                ? prepared::executeQuery
+                                : DriverProxies.call(target, method, arguments); // a direct call is measurably faster
+                return observeRows(proxy, advice.execute(sqlOf(arguments), parameters, call));
             }
             case "getResultSet" -> {
                 return observeRows(proxy, DriverProxies.forward(target, method, arguments));
@@ -63,7 +66,8 @@ final class StatementProxy implements InvocationHandler {
             case "clearParameters" -> parameters.clear();
             case "close" -> {
                 try {
-                    return DriverProxies.forward(target, method, arguments);
+                    target.close();
+                    return null;
                 } finally {
                     advice.afterClose();
                 }
