@@ -97,9 +97,9 @@ class CouplingCheckTest {
         }
     }
 
-    /** An intercepted method, a private field, a field of the query cache, and a linked method. */
+    /** An intercepted method, a private field, a method for the query cache, and a linked method. */
     @ParameterizedTest
-    @ValueSource(strings = {"buildMappingProducer", "cacheEntryHelper", "sqlQueryString", "getNestedTableGroupJoins"})
+    @ValueSource(strings = {"buildMappingProducer", "cacheEntryHelper", "getRowsToSkip", "getNestedTableGroupJoins"})
     void aMissingCouplingFailsTheStart(String name) {
         assertThatThrownBy(() -> startWithout(name))
                 .hasStackTraceContaining("#" + name)

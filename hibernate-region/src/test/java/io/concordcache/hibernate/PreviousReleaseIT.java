@@ -103,6 +103,9 @@ class PreviousReleaseIT {
         String names = name + "[" + name + "] ";
         assertThat(writer.apply(name)).startsWith(names);
         await().until(() -> writer.apply("").equals(names + 0));
-        assertThat(reader.apply("")).isEqualTo(names + 0);
+        assertThat(reader.apply(""))
+                .as("only the query runs, because its key has changed")
+                .isEqualTo(names + 1);
+        await().until(() -> reader.apply("").equals(names + 0));
     }
 }

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.codec;
 
-import io.concordcache.hibernate.compat.query.QueryCacheInternals;
+import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.MutableCacheKeyBuilder;
-import org.hibernate.cache.spi.QueryKey;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -126,18 +126,25 @@ public final class KeyCodec {
         return Bytes.wrap(("!" + reader).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the key of a query and its parameters. */
-    public Bytes ofQuery(Object key, String namespace, SharedSessionContractImplementor session) {
-        EncodingWriter out = new EncodingWriter(256);
-        out.writeByte('Q');
+    /**
+     * Returns the key of a query's result, or null if a parameter has no reliable bytes. The time zones are part of it, because the driver
+     * converts parameters and columns with them. Up to release 0.7, such keys began with 'Q' and had other parts.
+     */
+    public @Nullable Bytes ofQuery(QueryInput query, String namespace, SharedSessionContractImplementor session) {
+        EncodingWriter out = new EncodingWriter(query.sql().length() + 96);
+        out.writeByte('S');
+        TimeZone zone = session.getJdbcTimeZone();
         writeElement(out, namespace);
         writeElement(out, session.getTenantIdentifier());
-        if (key instanceof QueryKey query) {
-            QueryCacheInternals.forEachPart(query, part -> writeElement(out, part));
-        } else {
-            writeElement(out, key);
+        writeElement(out, query.sql());
+        writeElement(out, query.hints());
+        writeElement(out, zone == null ? null : zone.getID());
+        writeElement(out, TimeZone.getDefault().getID());
+        for (int limit : query.limits()) {
+            out.writeVarLong(Integer.toUnsignedLong(limit + 1));
         }
-        return Bytes.wrap(out.toBytes());
+        out.writeLong(query.layout());
+        return new ParameterCodec(out, marshaller.get()).write(query.parameters()) ? Bytes.wrap(out.toBytes()) : null;
     }
 
     private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {
@@ -192,9 +199,7 @@ public final class KeyCodec {
             TupleCodec.write(out, marshaller.get(), normalizeArrays(part));
         } catch (MarshalException e) {
             throw new CacheException(
-                    "an id, natural id or query parameter cannot be used in a second-level cache key: "
-                            + e.getMessage(),
-                    e);
+                    "an id or natural id cannot be used in a second-level cache key: " + e.getMessage(), e);
         }
     }
 

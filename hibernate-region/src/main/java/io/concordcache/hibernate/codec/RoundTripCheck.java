@@ -112,9 +112,9 @@ public final class RoundTripCheck {
                 || keeps(value, value, copy -> copy, each -> type == null ? null : column(type, each, session));
     }
 
-    /** Tests a query parameter or a part of a natural id, as it goes to JDBC. If it lost data, different values would share a key. */
+    /** Tests a part of a natural id, as it goes to JDBC. If it lost data, different values would share a key. */
     @SuppressWarnings("unchecked") // the value is of the plan's type
-    public boolean keepsParameter(JdbcMapping type, @Nullable Object value, SharedSessionContractImplementor session) {
+    boolean keepsParameter(JdbcMapping type, @Nullable Object value, SharedSessionContractImplementor session) {
         if (value == null || !OmittedFields.existIn(value) || isSerializedColumn(type)) {
             return true;
         }

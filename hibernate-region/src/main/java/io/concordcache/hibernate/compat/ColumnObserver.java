@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.hibernate.compat.statement.StatementListener;
@@ -11,13 +12,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.internal.FilterImpl;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.sql.exec.spi.ExecutionContext;
-import org.hibernate.sql.exec.spi.JdbcParameterBinding;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.results.spi.ResultsConsumer;
@@ -25,7 +24,7 @@ import org.hibernate.type.descriptor.ValueExtractor;
 import org.hibernate.type.descriptor.WrapperOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the mutable values of a cacheable query: its parameters, and what it reads from the database, before the application gets that. */
+/** Reports what a cacheable query sends to the database, and the mutable values that it reads, before the application gets them. */
 final class ColumnObserver {
     private ColumnObserver() {}
 
@@ -51,7 +50,9 @@ final class ColumnObserver {
                         listeners.apply(execution.getSession().getFactory());
                 int last = arguments.length - 1;
                 if (listener != null && arguments[last] instanceof ResultsConsumer<?, ?> consumer) {
-                    reportParameters((JdbcParameterBindings) arguments[1], execution, listener);
+                    if (consumer.canResultsBeCached()) {
+                        reportInput(arguments, execution, listener);
+                    }
                     arguments[last] =
                             decorate(consumer, (type, value) -> listener.onMutableColumn(execution, type, value));
                 } else if (listener != null && method.isDefault()) { // which adds the consumer
@@ -64,36 +65,16 @@ final class ColumnObserver {
                 JdbcSelectExecutor.class.getClassLoader(), new Class<?>[] {JdbcSelectExecutor.class}, handler);
     }
 
-    private static void reportParameters(
-            JdbcParameterBindings bindings, ExecutionContext execution, StatementListener listener) {
-        for (JdbcParameterBinding binding : bindings.getBindings()) {
-            if (isMutable(binding.getBindValue())) {
-                listener.onMutableParameter(execution, binding.getBindType(), binding.getBindValue());
-            }
+    private static void reportInput(Object[] arguments, ExecutionContext execution, StatementListener listener) {
+        QueryInput input = QueryInput.of(
+                (JdbcOperationQuery) arguments[0],
+                (JdbcParameterBindings) arguments[1],
+                execution,
+                arguments[3],
+                (Class<?>) arguments[4]);
+        if (input != null) {
+            listener.onCacheableQuery(execution, input);
         }
-        LoadQueryInfluencers influencers = execution.getSession().getLoadQueryInfluencers();
-        if (influencers.hasEnabledFilters()) {
-            for (String name : influencers.getEnabledFilterNames()) {
-                reportParameters((FilterImpl) influencers.getEnabledFilter(name), execution, listener);
-            }
-        }
-    }
-
-    private static void reportParameters(FilterImpl filter, ExecutionContext execution, StatementListener listener) {
-        filter.getParameters().forEach((name, argument) -> {
-            JdbcMapping type = filter.getFilterDefinition().getParameterJdbcMapping(name);
-            // With a converter, the key has the column's value.
-            if (type != null
-                    && type.getValueConverter() == null
-                    && isMutable(argument)
-                    && type.getJdbcJavaType().getJavaTypeClass().isInstance(argument)) {
-                listener.onMutableParameter(execution, type, argument);
-            }
-        });
-    }
-
-    private static boolean isMutable(@Nullable Object value) {
-        return value != null && !ImmutableTypes.isLeaf(value);
     }
 
     private interface ColumnListener {

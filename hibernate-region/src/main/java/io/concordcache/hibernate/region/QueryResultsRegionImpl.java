@@ -17,7 +17,7 @@ import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TimeZone;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheImplementor;
@@ -56,13 +56,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                             "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
             return MissReason.BYPASSED_MAPPING;
         }
-        if (query != null && query.isKeyAmbiguous()) {
+        if (query == null || query.key() == null) {
             return MissReason.BYPASSED_KEY;
         }
         if (!tag.isAvailable()) {
             return tag.missReason();
         }
-        if (!context().database().visibility().isSharedQuery(query == null ? null : query.statement())) {
+        if (!context().database().visibility().isSharedQuery(query.statement())) {
             return MissReason.BYPASSED_VISIBILITY;
         }
         if (!isUsable()) {
@@ -82,10 +82,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         && transaction.view().mayMissConflicts());
     }
 
-    private Bytes key(Object key, SharedSessionContractImplementor session) {
-        TimeZone zone = session.getJdbcTimeZone();
-        String variant = SessionInternals.hasOwnTimeZone(session) ? "|" + (zone == null ? "" : zone.getID()) : "";
-        return context().keys().ofQuery(key, context().settings().namespace() + variant, session);
+    /** Hibernate's key is ignored, because queries with different rows can share it. The session must not bypass the region. */
+    private static Bytes key(SharedSessionContractImplementor session) {
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        return Objects.requireNonNull(query == null ? null : query.key());
     }
 
     @Override
@@ -99,7 +99,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(MissReason.BYPASSED_OUTBOX_LEASE);
             return null;
         }
-        Bytes name = key(key, session);
+        Bytes name = key(session);
         boolean isLocal = prepareRead(name);
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (writer().isLoadedByOthers(name)) {
@@ -174,13 +174,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return;
         }
         if (query != null && query.isResultOmitted()) {
-            var _ = writer().joinPending(key(key, session));
+            var _ = writer().joinPending(key(session));
             return;
         }
         if (query != null && hasSameRows(query.refusedResult(), rows)) {
             return;
         }
-        Bytes name = key(key, session);
+        Bytes name = key(session);
         boolean isComplete = query == null || query.snapshots().isComplete();
         if (writer().encoder().wasTooLarge(name) && (writer().encoder().skips(name, value) || !isComplete)) {
             writer().discard(name);

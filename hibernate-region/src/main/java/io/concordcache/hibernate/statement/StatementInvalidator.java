@@ -7,6 +7,7 @@ import io.concordcache.hibernate.compat.jdbc.ExecutionListener;
 import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
+import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.compat.statement.StatementListener;
@@ -301,11 +302,11 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value) {
+    public void onCacheableQuery(ExecutionContext execution, QueryInput input) {
         SessionReads.Query query =
                 TransactionSync.of(execution.getSession()).reads().query();
-        if (query != null && !context.values().roundTrips().keepsParameter(type, value, execution.getSession())) {
-            query.markKeyAmbiguous();
+        if (query != null) {
+            query.setKey(context.keys().ofQuery(input, context.settings().namespace(), execution.getSession()));
         }
     }
 

@@ -44,7 +44,7 @@ public final class SessionReads {
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
         private boolean isResultOmitted;
-        private boolean isKeyAmbiguous;
+        private @Nullable Bytes key;
         private boolean hasUsedConnection;
 
         private Query(
@@ -139,13 +139,13 @@ public final class SessionReads {
             return isResultOmitted;
         }
 
-        /** Records that a parameter loses data in the cache key, which queries with other parameters may then share. */
-        public void markKeyAmbiguous() {
-            isKeyAmbiguous = true;
+        /** Returns the key of its cached result. Null if it is not cacheable, or a parameter has no reliable bytes. */
+        public @Nullable Bytes key() {
+            return key;
         }
 
-        public boolean isKeyAmbiguous() {
-            return isKeyAmbiguous;
+        public void setKey(@Nullable Bytes key) {
+            this.key = key;
         }
 
         public void onConnectionUse() {

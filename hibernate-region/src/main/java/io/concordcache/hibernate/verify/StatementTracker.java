@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.StatementListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -46,8 +47,8 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value) {
-        next.onMutableParameter(execution, type, value);
+    public void onCacheableQuery(ExecutionContext execution, QueryInput input) {
+        next.onCacheableQuery(execution, input);
     }
 
     @Override

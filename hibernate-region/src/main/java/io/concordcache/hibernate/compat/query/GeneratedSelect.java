@@ -63,6 +63,13 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
                 : ResultShape.UNKNOWN;
     }
 
+    static RowLayout layoutOf(JdbcOperationQuery select) {
+        JdbcValuesMappingProducer mapping = QueryInternals.mappingProducer(select);
+        return mapping instanceof GeneratedSelect generated
+                ? generated.analysis.layout()
+                : RowLayout.ofDeclared(mapping);
+    }
+
     public static JdbcValuesMappingProducer mark(JdbcValuesMappingProducer producer, Object statement) {
         try {
             return new GeneratedSelect(producer, statement);

@@ -1,32 +1,15 @@
 package io.concordcache.hibernate.compat.query;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
-import io.concordcache.hibernate.compat.reflect.Members;
 import io.concordcache.raft.marshal.MarshalException;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
-import org.hibernate.cache.spi.QueryKey;
 import org.hibernate.sql.results.jdbc.internal.CachedJdbcValuesMetadata;
 import org.hibernate.type.BasicType;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the keys and values of Hibernate's query cache, which have no accessors. */
+/** Reads the values of Hibernate's query cache, which have no accessors. */
 public final class QueryCacheInternals {
-    private static final ClassValue<Field[]> FIELDS = new ClassValue<>() {
-        @Override
-        protected Field[] computeValue(Class<?> type) {
-            return Members.fields(type)
-                    .filter(field -> !Coupling.QUERY_HASH.hasName(field.getName()))
-                    .sorted(Comparator.comparing(Field::getName))
-                    .peek(field -> field.setAccessible(true))
-                    .toArray(Field[]::new);
-        }
-    };
-
     /**
      * The column metadata that Hibernate caches ahead of a native query's rows.
      *
@@ -58,26 +41,6 @@ public final class QueryCacheInternals {
     }
 
     private QueryCacheInternals() {}
-
-    /** Passes all state of a key in a fixed order, except for hash codes, which differ between JVMs. */
-    public static void forEachPart(QueryKey key, Consumer<@Nullable Object> action) {
-        forEachField(key, action);
-    }
-
-    private static void forEachField(Object owner, Consumer<@Nullable Object> action) {
-        for (Field field : FIELDS.get(owner.getClass())) {
-            Object value = Members.get(field, owner);
-            if (value instanceof QueryKey.ParameterBindingsMemento) {
-                forEachField(value, action);
-            } else if (value instanceof String[] names && Coupling.QUERY_FILTERS.hasName(field.getName())) {
-                String[] sorted = names.clone();
-                Arrays.sort(sorted);
-                action.accept(sorted);
-            } else {
-                action.accept(value);
-            }
-        }
-    }
 
     /** Returns the items of a cached result, or null for other values. */
     @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache

@@ -5,7 +5,8 @@ package io.concordcache.hibernate.compat.query;
  *
  * @param limitsOwners whether a limit applies to the owners of fetched collections, and not to the rows
  */
-public record SelectAnalysis(SelectShape asQuery, SelectShape asLoader, ResultShape result, boolean limitsOwners) {
+public record SelectAnalysis(
+        SelectShape asQuery, SelectShape asLoader, ResultShape result, RowLayout layout, boolean limitsOwners) {
     /** Thread-safe. */
     public interface Analyzer {
         /** @param statement Hibernate's {@code SelectStatement} */

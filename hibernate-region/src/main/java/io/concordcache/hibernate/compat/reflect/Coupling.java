@@ -119,10 +119,14 @@ public enum Coupling {
     CALL_RESULT_CLASS(Need.ALWAYS, "procedure.internal.EntityDomainResultBuilder#entityDescriptor"),
     INTERPRET_CALL(Need.ALWAYS, "procedure.spi.CallableStatementSupport#interpretCall/1"),
 
-    QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),
-    QUERY_FILTERS(Need.QUERY_CACHE, "cache.spi.QueryKey#enabledFilterNames"),
-    QUERY_HASH(Need.QUERY_CACHE, "cache.spi.QueryKey#hashCode"),
-    QUERY_PARAMETERS(Need.QUERY_CACHE, "query.internal.QueryParameterBindingsImpl$ParameterBindingsMementoImpl#values"),
+    ROWS_TO_SKIP(
+            Need.QUERY_CACHE,
+            "sql.exec.spi.JdbcSelect#getRowsToSkip/0",
+            "sql.exec.spi.JdbcOperationQuerySelect#getRowsToSkip/0"),
+    MAX_ROWS(
+            Need.QUERY_CACHE,
+            "sql.exec.spi.JdbcSelect#getMaxRows/0",
+            "sql.exec.spi.JdbcOperationQuerySelect#getMaxRows/0"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
     RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
     EVICT_QUERY_REGIONS(Need.QUERY_CACHE, "Cache#evictQueryRegions/0"),

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat.statement;
 
+import io.concordcache.hibernate.compat.query.QueryInput;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
@@ -22,8 +23,8 @@ public interface StatementListener {
     /** Precedes a procedure call that declares query spaces, which is described as a native statement. */
     Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call);
 
-    /** Receives a parameter of a cacheable query or of its filters, as it goes to JDBC, unless it is an immutable JDK value. Precedes the lookup. */
-    void onMutableParameter(ExecutionContext execution, JdbcMapping type, Object value);
+    /** Precedes the lookup of a cacheable query, unless its input is unknown. */
+    void onCacheableQuery(ExecutionContext execution, QueryInput input);
 
     /**
      * Receives a value that a query has read for the query cache, before the application can edit it.
