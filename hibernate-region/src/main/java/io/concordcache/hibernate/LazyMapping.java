@@ -3,7 +3,6 @@ package io.concordcache.hibernate;
 import io.concordcache.hibernate.change.WatchedTableSelector;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
-import io.concordcache.hibernate.database.UnseenWriteReport;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.mapping.WatchedTableAnalyzer;
@@ -44,13 +43,13 @@ final class LazyMapping {
 
     private synchronized Result analyze() {
         if (metadata != null) {
-            CacheMapping mapping = new CacheMapping(metadata, factory);
+            CacheMapping mapping =
+                    new CacheMapping(metadata, factory, settings.sqlChanges().tables());
             List<WatchedTable> watched = WatchedTableSelector.select(
                     metadata, factory, mapping, settings, Set.of(OutboxRow.class.getName(), LeaseRow.class.getName()));
-            UnseenWriteReport report = new UnseenWriteReport(settings);
             result = new Result(
                     mapping,
-                    new DatabaseProbe(factory, mapping, settings, replicas, report),
+                    new DatabaseProbe(factory, mapping, settings, replicas),
                     watched,
                     new WatchedTableAnalyzer(metadata, factory, mapping).mappedTables());
             metadata = null;

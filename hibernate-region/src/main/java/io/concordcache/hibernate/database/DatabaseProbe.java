@@ -41,7 +41,6 @@ public final class DatabaseProbe {
     private final boolean isAmbiguous;
     private final SnapshotIsolationCheck snapshotIsolation;
     private final RowVisibility visibility;
-    private final UnseenWriteReport unseenWrites;
     private final KnownSchema known;
     private final LateTables lateTables;
     private final CatalogRefresher refresher;
@@ -60,9 +59,7 @@ public final class DatabaseProbe {
             SessionFactoryImplementor factory,
             CacheMapping mapping,
             RegionSettings settings,
-            ReplicaDetector replicas,
-            UnseenWriteReport unseenWrites) {
-        this.unseenWrites = unseenWrites;
+            ReplicaDetector replicas) {
         this.replicas = replicas;
         hiddenTriggers = settings.visibility().hiddenTriggers();
         snapshotIsolation = new SnapshotIsolationCheck(factory, settings.visibility());
@@ -75,7 +72,7 @@ public final class DatabaseProbe {
                 settings.visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                         && factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect
                         && !CacheMapping.hasTenants(factory));
-        known = new KnownSchema(factory, mapping, visibility, unseenWrites);
+        known = new KnownSchema(factory, mapping, visibility);
         lateTables = new LateTables(factory, mapping, known, visibility);
         refresher = new CatalogRefresher(factory, known, lateTables);
     }
@@ -221,8 +218,14 @@ public final class DatabaseProbe {
         return lateTables;
     }
 
+    /** Returns what the roles and queries read, or null while the schema is unknown. Does not block. */
+    public @Nullable InputAnalysis inputs() {
+        probeInBackground();
+        return known.inputs();
+    }
+
     public UnseenWriteReport unseenWrites() {
-        return unseenWrites;
+        return new UnseenWriteReport();
     }
 
     /** Returns which tables rely on the database to detect lost updates. */

@@ -61,9 +61,4 @@ public record DatabaseSchema(
         return new DatabaseSchema(
                 cascades, Map.of(), tables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), views, writes);
     }
-
-    DatabaseSchema withUnknownTables(Set<String> tables) {
-        return new DatabaseSchema(
-                cascades, columns, tables, defaulted, computed, unreadableTables, traits, restricted, views, writes);
-    }
 }

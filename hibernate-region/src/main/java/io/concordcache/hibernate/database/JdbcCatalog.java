@@ -4,7 +4,6 @@ import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
-import io.concordcache.hibernate.sql.SqlSyntax;
 import jakarta.persistence.ForeignKey;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads JDBC metadata, with calls for each table. It tells nothing about the source of triggers or about row-level security, and names the tables of views only on H2. */
+/** Reads JDBC metadata, with calls for each table. It tells nothing about the source of triggers or about row-level security. */
 final class JdbcCatalog implements Catalog {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcCatalog.class);
 
@@ -38,10 +37,7 @@ final class JdbcCatalog implements Catalog {
     private final Connection connection;
     private final DatabaseMetaData database;
     private final DatabaseSettings.Handling hiddenTriggers;
-    private final Map<@Nullable String, Map<String, List<Relation>>> relationsByCatalog = new HashMap<>();
-    private final List<TableName> described = new ArrayList<>();
-
-    private record Relation(String schema, String name, boolean isView) {}
+    private final Map<@Nullable String, Set<String>> namesByCatalog = new HashMap<>();
 
     JdbcCatalog(Connection connection) throws SQLException {
         this(connection, DatabaseSettings.Handling.RESPECT);
@@ -60,10 +56,7 @@ final class JdbcCatalog implements Catalog {
                 readColumns(each.getKey(), each.getValue());
                 readIndexes(each.getKey(), each.getValue());
             } else {
-                each.getValue().exists |= !relationsNamed(each.getKey()).isEmpty();
-            }
-            if (each.getValue().exists) {
-                described.add(each.getKey());
+                each.getValue().exists |= exists(each.getKey());
             }
         }
         if (database.getDatabaseProductName().equals("PostgreSQL")) {
@@ -73,55 +66,19 @@ final class JdbcCatalog implements Catalog {
         }
     }
 
-    /** Returns those of all schemas. */
-    private List<Relation> relationsNamed(TableName table) throws SQLException {
-        Map<String, List<Relation>> relations = relationsByCatalog.get(table.catalog());
-        if (relations == null) {
-            relations = new HashMap<>();
+    /** Searches all schemas. */
+    private boolean exists(TableName table) throws SQLException {
+        Set<String> names = namesByCatalog.get(table.catalog());
+        if (names == null) {
+            names = new HashSet<>();
             try (ResultSet found = database.getTables(table.catalog(), null, "%", null)) {
                 while (found.next()) {
-                    Relation relation = new Relation(
-                            Objects.toString(found.getString("TABLE_SCHEM"), ""),
-                            found.getString("TABLE_NAME"),
-                            "VIEW".equals(found.getString("TABLE_TYPE")));
-                    relations
-                            .computeIfAbsent(SqlNames.normalize(relation.name), first -> new ArrayList<>())
-                            .add(relation);
+                    names.add(SqlNames.normalize(found.getString("TABLE_NAME")));
                 }
             }
-            relationsByCatalog.put(table.catalog(), relations);
+            namesByCatalog.put(table.catalog(), names);
         }
-        return relations.getOrDefault(SqlNames.normalize(table.name()), List.of());
-    }
-
-    @Override
-    public Map<TableName, ViewSources> views() throws SQLException {
-        InformationSchemaViews definitions =
-                database.getDatabaseProductName().equals("H2") ? InformationSchemaViews.ofH2(connection) : null;
-        Map<TableName, ViewSources> views = new HashMap<>();
-        for (TableName name : described) {
-            for (Relation view : viewsMeantBy(name)) {
-                ViewSources sources = views.computeIfAbsent(name, first -> new ViewSources());
-                if (definitions == null) {
-                    sources.isComplete = false;
-                } else {
-                    definitions.collect(view.schema, view.name, sources);
-                }
-            }
-        }
-        return views;
-    }
-
-    /** An unqualified name means the relation in the connection's schema; if there is none, it may mean any. */
-    private List<Relation> viewsMeantBy(TableName name) throws SQLException {
-        List<Relation> all = relationsNamed(name);
-        if (all.size() > 1 && all.stream().anyMatch(Relation::isView)) {
-            String schema = name.schema() == null ? connection.getSchema() : name.schema();
-            List<Relation> inSchema =
-                    all.stream().filter(each -> each.schema.equals(schema)).toList();
-            all = inSchema.isEmpty() ? all : inSchema;
-        }
-        return all.stream().filter(Relation::isView).toList();
+        return names.contains(SqlNames.normalize(table.name()));
     }
 
     private void readColumns(TableName name, TableDescription table) throws SQLException {
@@ -183,9 +140,7 @@ final class JdbcCatalog implements Catalog {
 
     @Override
     public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
-        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.H2, hiddenTriggers);
-        JdbcWrites.read(connection, found);
-        return found;
+        return JdbcWrites.read(connection, hiddenTriggers);
     }
 
     @Override

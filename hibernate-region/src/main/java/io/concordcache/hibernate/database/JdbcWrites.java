@@ -1,18 +1,24 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.config.DatabaseSettings;
+import io.concordcache.hibernate.mapping.SqlInputs;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.SqlSyntax;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads which writes and calls have further effects on other databases than PostgreSQL and MySQL. Only the views of H2 are followed. */
+/** Reads which writes and calls have further effects on other databases than PostgreSQL and MySQL. Also reads their views and synonyms. */
 final class JdbcWrites {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcWrites.class);
     private static final String ANY_EVENT = "INSERT UPDATE DELETE";
@@ -31,8 +37,40 @@ final class JdbcWrites {
             "Microsoft SQL Server",
             "select object_schema_name(parent_id), object_name(parent_id) from sys.triggers where parent_class = 1 and is_disabled = 0");
 
-    private static final String H2_VIEWS =
-            "select TABLE_NAME, VIEW_DEFINITION from INFORMATION_SCHEMA.VIEWS where TABLE_SCHEMA <> 'INFORMATION_SCHEMA'";
+    private static final String ORACLE_USERS = "(select username from all_users where oracle_maintained = 'N')";
+
+    /** By product. Each selects the schema, the name and the definition of the views, or of the synonyms as if they were views. */
+    private static final Map<String, List<String>> VIEWS = Map.of(
+            "H2",
+            List.of(
+                    "select TABLE_SCHEMA, TABLE_NAME, VIEW_DEFINITION from INFORMATION_SCHEMA.VIEWS where TABLE_SCHEMA <> 'INFORMATION_SCHEMA'",
+                    "select SYNONYM_SCHEMA, SYNONYM_NAME, 'table ' || quote_ident(SYNONYM_FOR_SCHEMA) || '.' || quote_ident(SYNONYM_FOR)"
+                            + " from INFORMATION_SCHEMA.SYNONYMS"),
+            "Apache Derby",
+            List.of(
+                    "select s.schemaname, t.tablename, v.viewdefinition from sys.sysviews v, sys.systables t, sys.sysschemas s"
+                            + " where v.tableid = t.tableid and t.schemaid = s.schemaid",
+                    "select s.schemaname, a.alias, 'table ' || cast(a.aliasinfo as varchar(300)) from sys.sysaliases a, sys.sysschemas s"
+                            + " where a.aliastype = 'S' and a.schemaid = s.schemaid"),
+            "SQLite",
+            List.of("select null, name, sql from sqlite_master where type = 'view'"),
+            "Oracle",
+            List.of(
+                    "select owner, view_name, text from all_views where owner in " + ORACLE_USERS,
+                    "select owner, synonym_name, 'table \"' || table_owner || '\".\"' || table_name || '\"' from all_synonyms"
+                            + " where db_link is null and table_owner in " + ORACLE_USERS),
+            "Microsoft SQL Server",
+            List.of(
+                    "select schema_name(schema_id), name, object_definition(object_id) from sys.views",
+                    "select schema_name(schema_id), name, 'table ' + base_object_name from sys.synonyms"));
+
+    private static final Map<String, SqlSyntax> SYNTAXES = Map.of(
+            "H2", SqlSyntax.H2,
+            "Apache Derby", SqlSyntax.DERBY,
+            "SQLite", SqlSyntax.SQLITE,
+            "Oracle", SqlSyntax.ORACLE,
+            "Microsoft SQL Server", SqlSyntax.SQL_SERVER);
+
     private static final String H2_ROUTINES =
             "select ROUTINE_NAME, ROUTINE_DEFINITION, IS_DETERMINISTIC from INFORMATION_SCHEMA.ROUTINES";
 
@@ -40,39 +78,72 @@ final class JdbcWrites {
 
     private JdbcWrites() {}
 
-    static void read(Connection connection, WriteCatalogBuilder found) throws SQLException {
+    static WriteCatalogBuilder read(Connection connection, DatabaseSettings.Handling hiddenTriggers)
+            throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String product = database.getDatabaseProductName();
-        boolean isH2 = product.equals("H2");
+        WriteCatalogBuilder found =
+                new WriteCatalogBuilder(SYNTAXES.getOrDefault(product, SqlSyntax.UNKNOWN), hiddenTriggers);
         String catalog = connection.getCatalog();
-        List<String> tables = new ArrayList<>();
+        Stream.ofNullable(connection.getSchema()).forEach(found.reads()::addToPath);
+        Map<TableName, @Nullable String> views = readViews(connection, product);
+        Set<TableName> relations = new HashSet<>(views.keySet());
         try (ResultSet rows = database.getTables(catalog, null, "%", null)) {
             while (rows.next()) {
                 String type = String.valueOf(rows.getString("TABLE_TYPE"));
-                String schema = Objects.toString(rows.getString("TABLE_SCHEM"), "");
-                String name = rows.getString("TABLE_NAME");
-                if (TABLE_TYPES.contains(type) || type.equals("VIEW")) {
-                    tables.add(name);
-                    found.addRelation(schema, name);
-                    found.addOwnSchema(schema);
+                TableName table = new TableName(catalog, rows.getString("TABLE_SCHEM"), rows.getString("TABLE_NAME"));
+                if ("INFORMATION_SCHEMA".equalsIgnoreCase(table.schema())
+                        || !(TABLE_TYPES.contains(type) || type.equals("VIEW"))) {
+                    continue;
                 }
-                if (type.equals("VIEW") && !isH2) {
-                    found.addView(name, null);
+                relations.add(table);
+                if (type.equals("VIEW")) {
+                    views.putIfAbsent(table, null);
+                } else if (type.equals("GLOBAL TEMPORARY")) {
+                    found.reads()
+                            .addView(
+                                    table,
+                                    SqlInputs.ofUnknown("the temporary table " + SqlNames.normalize(table.name())));
                 }
             }
         }
-        if (!readsTriggers(connection, product, found)) {
-            tables.forEach(found::addHiddenTriggers);
+        for (TableName table : relations) {
+            found.addRelation(table);
+            found.addOwnSchema(table.qualifier());
         }
-        if (isH2) {
-            Connections.forEachRow(
-                    connection, H2_VIEWS, List.of(), row -> found.addView(row.getString(1), row.getString(2)));
+        views.forEach(found::addView);
+        if (!readsTriggers(connection, product, found)) {
+            relations.forEach(table -> found.addHiddenTriggers(table.name()));
+        }
+        if (product.equals("H2")) {
             Connections.forEachRow(connection, H2_ROUTINES, List.of(), row -> {
                 String java = row.getString(2);
-                boolean isHarmless = "YES".equals(row.getString(3)) || (java != null && !java.contains("Connection"));
+                boolean isImmutable = "YES".equals(row.getString(3));
+                boolean isHarmless = isImmutable || (java != null && !java.contains("Connection"));
                 found.addRoutine(row.getString(1), isHarmless ? "" : null);
+                found.reads().addFunction(null, row.getString(1), isImmutable ? "" : null);
             });
         }
+        return found;
+    }
+
+    /** Returns the definitions that the database shows. */
+    private static Map<TableName, @Nullable String> readViews(Connection connection, String product)
+            throws SQLException {
+        Map<TableName, @Nullable String> views = new HashMap<>();
+        String catalog = connection.getCatalog();
+        for (String sql : VIEWS.getOrDefault(product, List.of())) {
+            try {
+                Connections.forEachRow(
+                        connection,
+                        sql,
+                        List.of(),
+                        row -> views.put(new TableName(catalog, row.getString(1), row.getString(2)), row.getString(3)));
+            } catch (SQLException e) {
+                LOG.debug("Cannot read the views or synonyms", e);
+            }
+        }
+        return views;
     }
 
     private static boolean readsTriggers(Connection connection, String product, WriteCatalogBuilder found)
@@ -88,7 +159,7 @@ final class JdbcWrites {
                     sql,
                     List.of(),
                     row -> found.addTrigger(
-                            new WriteCatalogBuilder.Table(catalog, row.getString(1), row.getString(2)),
+                            new TableName(catalog, row.getString(1), row.getString(2)),
                             row.getMetaData().getColumnCount() > 2 ? row.getString(3) : ANY_EVENT,
                             null));
             return true;

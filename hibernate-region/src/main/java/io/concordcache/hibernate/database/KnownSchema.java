@@ -6,10 +6,8 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,7 +23,6 @@ final class KnownSchema {
     private final SessionFactoryImplementor factory;
     private final CacheMapping mapping;
     private final RowVisibility visibility;
-    private final UnseenWriteReport unseenWrites;
     private final PossibleViews possibleViews;
     private final OtherDatabases others = new OtherDatabases();
     private final Set<String> withUnreadableTriggers = new TreeSet<>();
@@ -37,23 +34,19 @@ final class KnownSchema {
     private volatile @Nullable DatabaseSchema schema;
     private volatile RoleTraits roles;
     private volatile ViewGraph views;
+    private volatile @Nullable InputAnalysis inputs;
 
-    KnownSchema(
-            SessionFactoryImplementor factory,
-            CacheMapping mapping,
-            RowVisibility visibility,
-            UnseenWriteReport unseenWrites) {
+    KnownSchema(SessionFactoryImplementor factory, CacheMapping mapping, RowVisibility visibility) {
         this.factory = factory;
         this.mapping = mapping;
         this.visibility = visibility;
-        this.unseenWrites = unseenWrites;
         empty = new DatabaseSchema(
                 List.of(),
                 Map.of(),
-                SchemaReader.candidatesOf(mapping).stream()
+                mapping.tables().stream()
                         .map(table -> SqlNames.normalize(table.getTableName().getText()))
                         .collect(Collectors.toSet()));
-        views = new ViewGraph(mapping, Map.of());
+        views = new ViewGraph(mapping, Map.of(), Map.of());
         roles = new RoleTraits(empty, mapping, views, factory);
         possibleViews = new PossibleViews(mapping, factory.getJdbcServices().getDialect(), empty);
     }
@@ -76,6 +69,12 @@ final class KnownSchema {
         return views;
     }
 
+    /** Returns null until the first schema is published. */
+    @Nullable
+    InputAnalysis inputs() {
+        return inputs;
+    }
+
     PossibleViews possibleViews() {
         return possibleViews;
     }
@@ -93,7 +92,7 @@ final class KnownSchema {
 
     /** Adds some tables to a schema. Does not publish the result. */
     DatabaseSchema read(Connection connection, DatabaseSchema known, Set<String> wanted) throws SQLException {
-        return new SchemaReader(connection, catalogs.execute(connection), mapping)
+        return new SchemaReader(connection, catalogs.execute(connection), mapping, CacheMapping.hasTenants(factory))
                 .including(others.names())
                 .read(known, wanted);
     }
@@ -107,15 +106,6 @@ final class KnownSchema {
         return known != null;
     }
 
-    /** Stops counting a name as unknown, although it has not been found. */
-    synchronized void dismiss(String table) {
-        DatabaseSchema known = Objects.requireNonNull(schema);
-        Set<String> unknown = new HashSet<>(known.unknownTables());
-        if (unknown.remove(table)) {
-            publish(known.withUnknownTables(unknown));
-        }
-    }
-
     /** Returns false, and publishes nothing, if the schemas are equal or another one has been published meanwhile. */
     @SuppressWarnings("ReferenceEquality") // a compare-and-set
     synchronized boolean replace(DatabaseSchema before, DatabaseSchema after) {
@@ -127,7 +117,8 @@ final class KnownSchema {
     }
 
     synchronized void publish(DatabaseSchema found) {
-        ViewGraph graph = new ViewGraph(mapping, found.views());
+        InputAnalysis analysis = new InputAnalysis(mapping, found, factory);
+        ViewGraph graph = analysis.views();
         RoleTraits traits = new RoleTraits(found, mapping, graph, factory);
         if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
             LOG.warn(
@@ -141,8 +132,8 @@ final class KnownSchema {
         views = graph;
         possibleViews.update(found);
         schema = found;
-        visibility.update(found);
-        unseenWrites.update(graph);
+        visibility.update(found, analysis);
+        inputs = analysis;
     }
 
     private void warnOfUnreadableTriggers(@Nullable WriteCatalog writes) {

@@ -89,13 +89,9 @@ public final class LateTables {
         }
     }
 
-    /** Looks for the unknown names in a query's formulas, restrictions and subselects, which are not among its spaces. */
+    /** Has nothing left to find, because the catalog has all relations. */
     public void lookForUnmappedSources(
-            String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {
-        for (String source : possibleViews.unmappedIn(sql)) {
-            var _ = lookForTables(source, session, mayUseSession);
-        }
-    }
+            String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {}
 
     /**
      * Follows a select that has succeeded on the database, which proves that its names exist. One that the catalog does not show even now is invisible,
@@ -117,9 +113,6 @@ public final class LateTables {
                 if (!found.unknownTables().contains(name)) {
                     update(known, published.read(connection, found, found.unknownTables()));
                     continue;
-                }
-                if (!mapping.table(name).isPhysical()) {
-                    published.dismiss(name);
                 }
             } catch (SQLException | RuntimeException e) {
                 LOG.debug("Cannot read the metadata of the table {}", name, e);

@@ -70,9 +70,6 @@ final class MysqlCatalog implements Catalog {
     private final Map<TableName, List<String>> databasesOfTables = new HashMap<>();
     private final Map<String, Map<String, List<KeyPart>>> keysByDatabase = new HashMap<>();
 
-    /** By database and folded name. */
-    private final Set<List<String>> views = new HashSet<>();
-
     private final MysqlGrants grants = new MysqlGrants();
 
     private @Nullable String current;
@@ -128,7 +125,7 @@ final class MysqlCatalog implements Catalog {
                 "select schema_name from information_schema.schemata",
                 List.of(),
                 row -> all.add(row.getString(1)));
-        all.removeAll(List.of("information_schema", "performance_schema", "mysql", "sys"));
+        all.removeAll(MysqlWrites.SYSTEM_DATABASES);
         return all;
     }
 
@@ -136,9 +133,6 @@ final class MysqlCatalog implements Catalog {
         query(TABLES, database, tables, (table, row) -> {
             table.exists = true;
             boolean isView = row.getString(3).equals("VIEW");
-            if (isView) {
-                views.add(List.of(database, fold(row.getString(1))));
-            }
             table.hidesTriggers |= !isView
                     && !isMariadb
                     && hiddenTriggers == DatabaseSettings.Handling.RESPECT
@@ -206,22 +200,6 @@ final class MysqlCatalog implements Catalog {
         }
     }
 
-    /** MySQL's {@code view_table_usage} needs the same privilege as the definitions, which MariaDB has too. */
-    @Override
-    public Map<TableName, ViewSources> views() throws SQLException {
-        InformationSchemaViews definitions = InformationSchemaViews.ofMysql(connection);
-        Map<TableName, ViewSources> found = new HashMap<>();
-        for (Map.Entry<TableName, List<String>> table : databasesOfTables.entrySet()) {
-            TableName name = table.getKey();
-            for (String database : table.getValue()) {
-                if (views.contains(List.of(database, fold(name.name())))) {
-                    definitions.collect(database, name.name(), found.computeIfAbsent(name, first -> new ViewSources()));
-                }
-            }
-        }
-        return found;
-    }
-
     @Override
     public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
         Set<String> databases = new HashSet<>(namespaces);
@@ -229,6 +207,7 @@ final class MysqlCatalog implements Catalog {
         Stream.ofNullable(current).forEach(databases::add);
         WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.MYSQL, hiddenTriggers);
         databases.forEach(found::addOwnSchema);
+        Stream.ofNullable(current).forEach(found.reads()::addToPath);
         MysqlWrites.read(
                 connection,
                 databases,

@@ -10,8 +10,10 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what MySQL or MariaDB does in answer to writes and calls, with up to four statements for each database. */
+/** Reads what MySQL or MariaDB does in answer to writes and calls, and what its views and functions read, with up to four statements for each database. */
 final class MysqlWrites {
+    static final List<String> SYSTEM_DATABASES = List.of("information_schema", "performance_schema", "mysql", "sys");
+
     private static final String TABLES =
             "select table_name, table_type, engine from information_schema.tables where table_schema = ?";
     private static final String VIEWS =
@@ -19,14 +21,14 @@ final class MysqlWrites {
     private static final String TRIGGERS =
             "select event_object_table, event_manipulation, action_statement from information_schema.triggers where event_object_schema = ?";
     private static final String ROUTINES =
-            "select routine_name, routine_definition, sql_data_access, sql_mode from information_schema.routines where routine_schema = ?";
+            "select routine_name, routine_definition, sql_data_access, sql_mode, is_deterministic from information_schema.routines where routine_schema = ?";
 
     private static final Pattern TRANSACTIONAL = Pattern.compile("(?i)innodb|rocksdb|tokudb|ndb.*");
 
     private MysqlWrites() {}
 
     /**
-     * Also reads the databases into which the triggers and routines of the given ones write.
+     * Also reads the databases that the views, triggers and routines of the given ones use.
      *
      * @param hidesTriggers tests a database and a table
      */
@@ -36,14 +38,16 @@ final class MysqlWrites {
             BiPredicate<String, String> hidesTriggers,
             WriteCatalogBuilder found)
             throws SQLException {
-        Set<String> done = new HashSet<>();
+        Set<String> done = new HashSet<>(SYSTEM_DATABASES);
         for (Set<String> due = databases; !due.isEmpty(); ) {
             for (String database : due) {
-                readDatabase(connection, database, hidesTriggers, found);
-                done.add(SqlNames.normalize(database));
+                if (done.add(SqlNames.normalize(database))) {
+                    readDatabase(connection, database, hidesTriggers, found);
+                }
             }
             due = new HashSet<>(found.writtenSchemas());
-            due.removeAll(done);
+            due.addAll(found.reads().namedSchemas());
+            due.removeIf(database -> done.contains(SqlNames.normalize(database)));
         }
     }
 
@@ -57,7 +61,7 @@ final class MysqlWrites {
         Set<String> views = new HashSet<>();
         Connections.forEachRow(connection, TABLES, name, row -> {
             String table = row.getString(1);
-            found.addRelation(database, table);
+            found.addRelation(new TableName(database, null, table));
             if (row.getString(2).contains("VIEW")) {
                 views.add(table);
                 return;
@@ -72,24 +76,25 @@ final class MysqlWrites {
         if (!views.isEmpty()) {
             Connections.forEachRow(connection, VIEWS, name, row -> {
                 views.remove(row.getString(1));
-                found.addView(row.getString(1), row.getString(2));
+                found.addView(new TableName(database, null, row.getString(1)), row.getString(2));
             });
-            views.forEach(hidden -> found.addView(hidden, null));
+            views.forEach(hidden -> found.addView(new TableName(database, null, hidden), null));
         }
         Connections.forEachRow(
                 connection,
                 TRIGGERS,
                 name,
                 row -> found.addTrigger(
-                        new WriteCatalogBuilder.Table(database, null, row.getString(1)),
-                        row.getString(2),
-                        source(row.getString(3))));
+                        new TableName(database, null, row.getString(1)), row.getString(2), source(row.getString(3))));
         Connections.forEachRow(connection, ROUTINES, name, row -> {
             // In Oracle's mode, a call needs no keyword.
             String source = String.valueOf(row.getString(4)).contains("ORACLE") ? null : source(row.getString(2));
             boolean onlyReads =
                     row.getString(3).equals("NO SQL") || row.getString(3).equals("READS SQL DATA");
             found.addRoutine(row.getString(1), source == null && onlyReads ? "" : source);
+            boolean isImmutable =
+                    row.getString(3).equals("NO SQL") && row.getString(5).equals("YES");
+            found.reads().addFunction(database, row.getString(1), source == null && isImmutable ? "" : source);
         });
     }
 

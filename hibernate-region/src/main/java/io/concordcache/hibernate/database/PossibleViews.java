@@ -9,7 +9,6 @@ import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -29,13 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class PossibleViews {
     private static final Logger LOG = LoggerFactory.getLogger(PossibleViews.class);
 
-    /**
-     * @param readOnly those that are likely to be views, because nothing updates them
-     * @param unmapped those that only SQL fragments name
-     */
-    private record Unknown(Set<String> all, List<String> readOnly, List<String> unmapped) {}
+    /** @param readOnly those that are likely to be views, because nothing updates them */
+    private record Unknown(Set<String> all, List<String> readOnly) {}
 
-    private final CacheMapping mapping;
     private final ViewCandidates candidates;
     private final boolean followsViews;
     private final SqlSyntax syntax;
@@ -47,7 +42,6 @@ public final class PossibleViews {
     private volatile Unknown unknown;
 
     PossibleViews(CacheMapping mapping, Dialect dialect, DatabaseSchema schema) {
-        this.mapping = mapping;
         candidates = mapping.viewCandidates();
         syntax = SqlSyntax.of(dialect);
         followsViews =
@@ -62,23 +56,7 @@ public final class PossibleViews {
     private Unknown unknownIn(DatabaseSchema schema) {
         Set<String> all = schema.unknownTables();
         return new Unknown(
-                all,
-                all.stream().filter(name -> !candidates.isWritable(name)).toList(),
-                all.stream().filter(name -> !mapping.table(name).isPhysical()).toList());
-    }
-
-    /** Returns the unknown names in a query that are none of its query spaces, because nothing maps them. */
-    List<String> unmappedIn(String sql) {
-        List<String> names = unknown.unmapped;
-        if (names.isEmpty() || names.stream().noneMatch(sql.toLowerCase(Locale.ROOT)::contains)) {
-            return List.of();
-        }
-        SqlText text = SqlText.of(sql, syntax);
-        return text.isReadable()
-                ? text.union(PossibleViews::relationsOf).stream()
-                        .filter(names::contains)
-                        .toList()
-                : names;
+                all, all.stream().filter(name -> !candidates.isWritable(name)).toList());
     }
 
     private static Set<String> relationsOf(SqlTokens query) {
@@ -94,8 +72,8 @@ public final class PossibleViews {
             return List.of();
         }
         Stream<String> mapped = followsViews && spaces != null ? spaces.stream() : Stream.empty();
-        List<String> names = Stream.concat(
-                        mapped.map(SqlNames::normalize).filter(all::contains), unmappedIn(sql).stream())
+        List<String> names = mapped.map(SqlNames::normalize)
+                .filter(all::contains)
                 .distinct()
                 .filter(name -> !invisible.contains(name))
                 .toList();

@@ -141,7 +141,6 @@ final class PostgresqlSystemCatalog implements Catalog {
     private final Connection connection;
     private final @Nullable SearchPath path;
     private final Map<String, String> mappedNames = new HashMap<>();
-    private final PostgresqlViews views = new PostgresqlViews();
     private final Set<String> schemas = new HashSet<>();
     private @Nullable Map<TableName, List<Link>> links;
 
@@ -184,7 +183,6 @@ final class PostgresqlSystemCatalog implements Catalog {
                 table.isUnreadable |= !each.isUsable || !each.isReadable;
                 schemas.add(each.schema);
                 if (each.isView) {
-                    views.add(names.get(index), each.oid);
                     table.addUnknownTriggers();
                 }
                 if (table.needsColumns) {
@@ -249,11 +247,6 @@ final class PostgresqlSystemCatalog implements Catalog {
         if (row.getBoolean(3)) {
             table.addTrigger(MutationType.UPDATE, body);
         }
-    }
-
-    @Override
-    public Map<TableName, ViewSources> views() throws SQLException {
-        return views.read(connection, this::mappedName);
     }
 
     @Override

@@ -1,15 +1,21 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.mapping.SqlInputs;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Reads what PostgreSQL does in answer to writes and calls, with one statement that needs no privileges. */
+/** Reads what PostgreSQL does in answer to writes and calls, and what its views and functions read, with one statement that needs no privileges. */
 final class PostgresqlWrites {
     /**
      * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink}. An update that moves a row to another partition
      * deletes and inserts it. The bits of {@code tgtype} are 4 for insert, 8 delete, 16 update and 32 truncate.
+     *
+     * <p>The inputs of a view come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
+     * A table counts as often as the view names it, but not its entry for permissions.
+     * The extension function {@code unaccent} is declared stable only because it reads a dictionary.
      */
     private static final String OBJECTS = """
             with relation as (
@@ -17,12 +23,19 @@ final class PostgresqlWrites {
               from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
               where c.relkind in ('r', 'p', 'v', 'm', 'f') and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')),
             routine as (
-              select p.oid, p.proname::text, p.provolatile, p.prorettype,
-                case when p.provolatile <> 'v' or (l.lanname in ('c', 'internal') and p.proname !~ '^dblink') then ''
-                     when l.lanname = 'sql' and p.prosrc = '' then substring(pg_get_functiondef(p.oid) from '[[:space:]]((?:BEGIN ATOMIC|RETURN ).*)')
-                     when l.lanname in ('sql', 'plpgsql') then p.prosrc end as source
+              select p.oid, p.proname::text, p.provolatile, p.prorettype, p.pronamespace, p.proconfig, p.proargdefaults, body,
+                case when p.provolatile <> 'v' or (l.lanname in ('c', 'internal') and p.proname !~ '^dblink') then '' else body end as source
               from pg_catalog.pg_proc p join pg_catalog.pg_language l on l.oid = p.prolang
-              where p.pronamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace) and p.proname <> 'concord_record_change')
+              cross join lateral (select case
+                when l.lanname = 'sql' and p.prosrc = '' then substring(pg_get_functiondef(p.oid) from '[[:space:]]((?:BEGIN ATOMIC|RETURN ).*)')
+                when l.lanname in ('sql', 'plpgsql') then p.prosrc end) b(body)
+              where p.pronamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace) and p.proname <> 'concord_record_change'),
+            tree as (
+              select v.oid, v.nspname, v.relname, r.ev_action::text as nodes
+              from pg_catalog.pg_rewrite r join relation v on v.oid = r.ev_class and v.relkind = 'v' and r.ev_type = '1'),
+            named as (
+              select oid, nspname, relname, m[1] as field, m[2]::oid as id
+              from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
             select 'relation', nspname, relname, null::text, null::text from relation
             union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
             union all select 'routine', '', proname, null, source from routine where prorettype <> 'pg_catalog.trigger'::regtype
@@ -39,11 +52,19 @@ final class PostgresqlWrites {
               from pg_catalog.pg_attrdef a join relation c on c.oid = a.adrelid
               join pg_catalog.pg_depend d on d.classid = 'pg_catalog.pg_attrdef'::regclass and d.objid = a.oid and d.refclassid = 'pg_catalog.pg_proc'::regclass
               join routine p on p.oid = d.refobjid and p.source is distinct from ''
-            union all select distinct 'source', '', v.relname, c.relname, null::text
-              from pg_catalog.pg_rewrite r join relation v on v.oid = r.ev_class and v.relkind = 'v' and r.ev_type = '1'
-              join pg_catalog.pg_depend d on d.classid = 'pg_catalog.pg_rewrite'::regclass and d.objid = r.oid and d.refclassid = 'pg_catalog.pg_class'::regclass
-              join relation c on c.oid = d.refobjid and c.oid <> v.oid
-            union all select 'relative', '', a.relname, b.relname, null
+            union all select 'function', case when proconfig::text ~ 'search_path' then null else '' end, proname, null,
+                case when provolatile = 'i' or proname = 'unaccent' then '' else body end
+                  || coalesce(E'\\n; select ' || pg_get_expr(proargdefaults, 0), '')
+              from routine where prorettype <> 'pg_catalog.trigger'::regtype
+            union all select 'view', nspname, relname,
+                case when nodes ~ '[{](SQLVALUEFUNCTION|TABLESAMPLECLAUSE|ROWMARKCLAUSE) ' then 'volatile' end, null from tree
+            union all select 'source', v.nspname, v.relname, n.nspname, c.relname
+              from named v join pg_catalog.pg_class c on v.field = 'relid' and c.oid = v.id and c.oid <> v.oid
+              join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+            union all select distinct 'call'::text, v.nspname, v.relname, n.nspname, p.proname
+              from named v join pg_catalog.pg_proc p on v.field <> 'relid' and p.oid = v.id and p.provolatile <> 'i'
+              join pg_catalog.pg_namespace n on n.oid = p.pronamespace and (v.field = 'funcid' or n.nspname <> 'pg_catalog')
+            union all select 'parent', a.nspname, a.relname, b.nspname, b.relname
               from pg_catalog.pg_inherits i join relation a on a.oid = i.inhrelid join relation b on b.oid = i.inhparent
             """;
 
@@ -55,16 +76,35 @@ final class PostgresqlWrites {
         Connections.forEachRow(connection, OBJECTS, List.of(), row -> {
             String schema = row.getString(2);
             String name = mappedName.apply(row.getString(3));
+            TableName table = new TableName(null, schema, name);
             switch (row.getString(1)) {
-                case "relation" -> found.addRelation(schema, name);
-                case "path" -> found.addOwnSchema(schema);
+                case "relation" -> found.addRelation(table);
+                case "path" -> {
+                    found.addOwnSchema(schema);
+                    found.reads().addToPath(schema);
+                }
                 case "routine" -> found.addRoutine(name, row.getString(5));
-                case "trigger" ->
-                    found.addTrigger(
-                            new WriteCatalogBuilder.Table(null, schema, name), row.getString(4), row.getString(5));
-                case "source" -> found.addSource(name, mappedName.apply(row.getString(4)));
-                default -> found.addRelatives(name, mappedName.apply(row.getString(4)));
+                case "function" -> found.reads().addFunction(schema, name, row.getString(5));
+                case "trigger" -> found.addTrigger(table, row.getString(4), row.getString(5));
+                case "view" ->
+                    found.addInputs(
+                            table,
+                            row.getString(4) == null
+                                    ? SqlInputs.NONE
+                                    : SqlInputs.ofUnknown("the view " + name
+                                            + ", which reads the clock or the session, samples or locks rows"));
+                case "source" ->
+                    found.addInputs(
+                            table, SqlInputs.ofRelation(other(row, mappedName).reference()));
+                case "call" ->
+                    found.addInputs(
+                            table, SqlInputs.ofCall(other(row, mappedName).reference()));
+                default -> found.addChild(other(row, mappedName), table);
             }
         });
+    }
+
+    private static TableName other(ResultSet row, UnaryOperator<String> mappedName) throws SQLException {
+        return new TableName(null, row.getString(4), mappedName.apply(row.getString(5)));
     }
 }

@@ -5,9 +5,6 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
-import io.concordcache.hibernate.mapping.SqlSources;
-import io.concordcache.hibernate.sql.SqlSyntax;
-import io.concordcache.hibernate.sql.SqlText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -51,6 +48,7 @@ public final class RowVisibility {
      */
     private record State(
             DatabaseSchema schema,
+            InputAnalysis inputs,
             Set<String> differing,
             Map<String, Set<String>> duplicated,
             Map<Role, Boolean> roles,
@@ -67,10 +65,9 @@ public final class RowVisibility {
         }
 
         boolean shares(Set<String> sources) {
-            return !sources.contains(SqlSources.ANY)
-                    && sources.stream()
-                            .noneMatch(each -> differing.contains(each)
-                                    || schema.unknownTables().contains(SqlNames.normalize(each)));
+            return sources.stream()
+                    .noneMatch(each ->
+                            differing.contains(each) || schema.unknownTables().contains(SqlNames.normalize(each)));
         }
     }
 
@@ -102,12 +99,15 @@ public final class RowVisibility {
         return !isEnabled
                 || (known != null
                         && (known.sharesAll()
-                                || known.roles.computeIfAbsent(role, first -> known.shares(mapping.sourcesOf(role)))));
+                                || known.roles.computeIfAbsent(
+                                        role,
+                                        first -> known.shares(
+                                                known.inputs.of(role).sources()))));
     }
 
     public boolean isKnownToDiffer(Role role) {
         State known = state;
-        return known != null && mapping.sourcesOf(role).stream().anyMatch(known.differing::contains);
+        return known != null && known.inputs.of(role).sources().stream().anyMatch(known.differing::contains);
     }
 
     /** Returns whether the result of a query may be served and stored. Null stands for any query. */
@@ -126,7 +126,7 @@ public final class RowVisibility {
             known.queries.clear();
         }
         return known.queries.computeIfAbsent(query.getSqlString(), sql -> {
-            Set<String> sources = new HashSet<>(SqlSources.of(SqlText.of(sql, SqlSyntax.POSTGRESQL)));
+            Set<String> sources = new HashSet<>(known.inputs.ofQuery(sql).sources());
             Stream.ofNullable(query.getAffectedTableNames())
                     .flatMap(Set::stream)
                     .map(SqlNames::qualified)
@@ -168,7 +168,7 @@ public final class RowVisibility {
         }
     }
 
-    synchronized void update(DatabaseSchema schema) {
+    synchronized void update(DatabaseSchema schema, InputAnalysis inputs) {
         SearchPath pool = poolPath;
         if (!isEnabled || pool == null) {
             return;
@@ -187,7 +187,7 @@ public final class RowVisibility {
         report(differing.stream(), "the schema that has them depends on the connection's search_path");
         reportRestricted(
                 Stream.concat(
-                        mapping.cachedRoles().stream().flatMap(role -> mapping.sourcesOf(role).stream()),
+                        mapping.cachedRoles().stream().flatMap(role -> inputs.of(role).sources().stream()),
                         mapping.tables().stream().map(table -> SqlNames.qualified(table.render()))),
                 schema);
         differing.addAll(schema.restricted());
@@ -203,7 +203,7 @@ public final class RowVisibility {
                     new TreeSet<>(duplicated.keySet()),
                     REMEDY);
         }
-        state = new State(schema, differing, duplicated, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        state = new State(schema, inputs, differing, duplicated, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     }
 
     /**
@@ -249,7 +249,8 @@ public final class RowVisibility {
     }
 
     private synchronized void refresh() {
-        update(Objects.requireNonNull(state).schema);
+        State known = Objects.requireNonNull(state);
+        update(known.schema, known.inputs);
     }
 
     private boolean leadsElsewhere(SearchPath path, Set<String> schemas) {

@@ -4,12 +4,14 @@ import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.mapping.View;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.boot.model.naming.Identifier;
@@ -30,11 +31,13 @@ final class SchemaReader {
     private final DatabaseMetaData database;
     private final Catalog catalog;
     private final CacheMapping mapping;
-    private final Set<Catalog.TableName> visited = new HashSet<>();
+    private final boolean hasTenants;
+    private final Set<TableName> visited = new HashSet<>();
     private final Set<String> furtherSchemas = new HashSet<>();
     private final Set<Cascade> cascades = new LinkedHashSet<>();
 
-    SchemaReader(Connection connection, Catalog catalog, CacheMapping mapping) throws SQLException {
+    SchemaReader(Connection connection, Catalog catalog, CacheMapping mapping, boolean hasTenants) throws SQLException {
+        this.hasTenants = hasTenants;
         this.connection = connection;
         this.catalog = catalog;
         this.mapping = mapping;
@@ -51,69 +54,74 @@ final class SchemaReader {
     DatabaseSchema read(DatabaseSchema known, Set<String> wanted) throws SQLException {
         String current = connection.getCatalog();
         Map<String, TableDescription> byName = new HashMap<>();
-        Map<Catalog.TableName, TableDescription> tables = new LinkedHashMap<>();
-        Map<Catalog.TableName, String> qualifiedNames = new HashMap<>();
-        for (QualifiedTableName mapped : candidatesOf(mapping)) {
+        Map<TableName, TableDescription> tables = new LinkedHashMap<>();
+        for (QualifiedTableName mapped : mapping.tables()) {
             String name = SqlNames.normalize(mapped.getTableName().getText());
             if (wanted.contains(name)) {
                 // An unqualified table may be in any schema of the search path, or in that of each tenant.
-                Catalog.TableName stored = new Catalog.TableName(
+                TableName stored = new TableName(
                         mapped.getCatalogName() == null ? current : storedName(mapped.getCatalogName()),
                         mapped.getSchemaName() == null ? null : storedName(mapped.getSchemaName()),
                         storedName(mapped.getTableName()));
                 boolean needsColumns = mapping.table(name).isPhysical() && mapping.needsColumns(name);
                 tables.put(stored, byName.computeIfAbsent(name, first -> new TableDescription(needsColumns)));
-                qualifiedNames.put(stored, SqlNames.qualified(mapped.render()));
             }
         }
         catalog.describe(tables);
         tables.values().removeIf(table -> !table.exists);
         byName.values().removeIf(table -> !table.exists);
-        for (Catalog.TableName table : tables.keySet()) {
+        for (TableName table : tables.keySet()) {
             readCascadesInto(table);
         }
-        Map<String, View> views = new HashMap<>(known.views());
-        views.keySet().removeIf(view -> byName.containsKey(SqlNames.normalize(view)));
-        for (Map.Entry<Catalog.TableName, Catalog.ViewSources> view :
-                catalog.views().entrySet()) {
-            views.put(Objects.requireNonNull(qualifiedNames.get(view.getKey())), readView(view.getValue()));
-        }
-        return merge(known, byName, views);
+        return merge(known, byName);
     }
 
-    /** Returns all that is asked for: the tables whose content may be cached, and the names in SQL fragments that may be views. */
-    static List<QualifiedTableName> candidatesOf(CacheMapping mapping) {
-        return Stream.concat(mapping.tables().stream(), mapping.viewCandidates().unmapped().stream())
-                .toList();
-    }
-
-    private View readView(Catalog.ViewSources sources) throws SQLException {
-        Set<String> names = new HashSet<>();
-        for (Catalog.TableName table : sources.tables) {
-            names.add(SqlNames.normalize(table.name()));
-            Stream.ofNullable(table.schema() == null ? table.catalog() : table.schema())
-                    .forEach(furtherSchemas::add);
-            readCascadesInto(table);
-        }
-        return new View(names, sources.isComplete, sources.baseTables.size() > 1);
-    }
-
-    /** Adds to the cascades those that only fire triggers. */
-    private WriteCatalog readWrites(@Nullable WriteCatalog known) throws SQLException {
+    private WriteCatalogBuilder readWrites(@Nullable WriteCatalog known) throws SQLException {
         Set<String> namespaces = new HashSet<>(known == null ? Set.of() : known.ownSchemas());
         for (Identifier each : mapping.namespaces()) {
             namespaces.add(storedName(each));
         }
         namespaces.addAll(furtherSchemas);
-        WriteCatalogBuilder found = catalog.writes(namespaces);
-        for (WriteCatalogBuilder.Table table : found.tablesWithTriggers()) {
-            readCascadesInto(new Catalog.TableName(table.catalog(), table.schema(), table.name()));
+        mapping.sources()
+                .values()
+                .forEach(role -> namespaces.addAll(role.fragments().schemas()));
+        return catalog.writes(namespaces);
+    }
+
+    /** Returns the mapped views. Also finds the schemas of all tables behind them and behind the mapping's fragments, and the cascades into those. */
+    private Map<String, View> followInputs(WriteCatalogBuilder found, Set<String> unknown) throws SQLException {
+        InputWalk.Database reads = new InputWalk.Database(found.reads().build(), mapping, unknown, hasTenants);
+        Map<String, View> views = new HashMap<>();
+        List<InputWalk> walks = new ArrayList<>();
+        for (QualifiedTableName mapped : mapping.allTables()) {
+            InputWalk walk = new InputWalk(SqlInputs.ofRelation(SqlInputs.Name.of(mapped.render())), reads);
+            if (walk.asView() instanceof View view) {
+                views.put(SqlNames.qualified(mapped.render()), view);
+                walks.add(walk);
+            }
+        }
+        mapping.sources().values().forEach(role -> walks.add(new InputWalk(role.fragments(), reads)));
+        for (InputWalk walk : walks) {
+            for (ReadCatalog.Relation table : Stream.concat(walk.relations().stream(), walk.relatives().stream())
+                    .toList()) {
+                found.addOwnSchema(table.schema());
+                if (!table.isView()) {
+                    readCascadesInto(table.stored());
+                }
+            }
+        }
+        return views;
+    }
+
+    /** Adds to the cascades those that only fire triggers. */
+    private WriteCatalog withTriggeredCascades(WriteCatalogBuilder found) throws SQLException {
+        for (TableName table : found.tablesWithTriggers()) {
+            readCascadesInto(table);
         }
         return found.build().withCascades(Set.copyOf(cascades));
     }
 
-    private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found, Map<String, View> views)
-            throws SQLException {
+    private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found) throws SQLException {
         cascades.addAll(known.cascades());
         Map<String, ColumnType> columns = new HashMap<>(known.columns());
         Set<String> unknown = new HashSet<>(known.unknownTables());
@@ -140,11 +148,11 @@ final class SchemaReader {
         });
         Set<String> restricted = new HashSet<>(known.restricted());
         restricted.addAll(catalog.restricted());
+        WriteCatalogBuilder reread =
+                known.writes() == null || !unknown.equals(known.unknownTables()) ? readWrites(known.writes()) : null;
+        Map<String, View> views = reread == null ? known.views() : followInputs(reread, unknown);
         List<Cascade> intoMapped = List.copyOf(cascades);
-        WriteCatalog writes = known.writes();
-        if (writes == null || !unknown.equals(known.unknownTables())) {
-            writes = readWrites(writes);
-        }
+        WriteCatalog writes = reread == null ? known.writes() : withTriggeredCascades(reread);
         return new DatabaseSchema(
                 intoMapped, columns, unknown, defaulted, computed, unreadable, traits, restricted, views, writes);
     }
@@ -161,12 +169,12 @@ final class SchemaReader {
     }
 
     /** Also follows cascades through tables that are not mapped. */
-    private void readCascadesInto(Catalog.TableName table) throws SQLException {
+    private void readCascadesInto(TableName table) throws SQLException {
         if (!visited.add(table)) {
             return;
         }
         String child = SqlNames.normalize(table.name());
-        Set<Catalog.TableName> parents = new LinkedHashSet<>();
+        Set<TableName> parents = new LinkedHashSet<>();
         Map<Catalog.ForeignKey, Map<String, String>> links = new LinkedHashMap<>();
         for (Catalog.Link link : catalog.foreignKeys(table)) {
             Catalog.ForeignKey key = link.key();
@@ -186,7 +194,7 @@ final class SchemaReader {
             }
         }
         links.forEach((key, link) -> cascades.add(deleteRule(key, child, link)));
-        for (Catalog.TableName parent : parents) {
+        for (TableName parent : parents) {
             readCascadesInto(parent);
         }
     }

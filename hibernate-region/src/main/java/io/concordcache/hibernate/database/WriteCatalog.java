@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param schemas those that have been read
  * @param ownSchemas those that may have cached data. An audit trail often has tables of the same names in another
  * @param cascades those that lead to a table with a trigger
+ * @param reads what the views and functions read, from the same reading
  */
 public record WriteCatalog(
         Map<String, Relation> relations,
         Map<String, Set<SqlSummary>> routines,
         Set<String> schemas,
         Set<String> ownSchemas,
-        Set<Cascade> cascades) {
+        Set<Cascade> cascades,
+        ReadCatalog reads) {
     /** How a relation differs from an ordinary table. */
     public enum Trait {
         /** The catalog may omit its triggers, or the tables of this view. */
@@ -66,6 +68,6 @@ public record WriteCatalog(
     }
 
     WriteCatalog withCascades(Set<Cascade> rules) {
-        return new WriteCatalog(relations, routines, schemas, ownSchemas, rules);
+        return new WriteCatalog(relations, routines, schemas, ownSchemas, rules, reads);
     }
 }

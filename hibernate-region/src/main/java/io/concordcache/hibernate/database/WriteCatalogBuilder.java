@@ -2,12 +2,12 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.database.WriteCatalog.Relation;
+import io.concordcache.hibernate.mapping.InputReader;
+import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
-import io.concordcache.hibernate.mapping.SqlSources;
 import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlSyntax;
-import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -16,26 +16,33 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link WriteCatalog} from names and sources as the database stores them. Serves one reading. */
 final class WriteCatalogBuilder {
-    /** A name as the database stores it. */
-    record Table(@Nullable String catalog, @Nullable String schema, String name) {}
+    /** Some databases keep the whole statement that has created a view. */
+    private static final Pattern HEADER = Pattern.compile("(?is)\\A\\s*create\\s.*?\\bas\\b");
 
     private final SqlSyntax syntax;
     private final DatabaseSettings.Handling hiddenTriggers;
+    private final ReadCatalogBuilder reads;
     private final Map<String, Relation> relations = new HashMap<>();
     private final Map<String, Set<SqlSummary>> routines = new HashMap<>();
     private final Set<String> schemas = new HashSet<>();
     private final Set<String> ownSchemas = new HashSet<>();
-    private final Set<Table> triggered = new HashSet<>();
+    private final Set<TableName> triggered = new HashSet<>();
     private final Map<String, SqlSummary> bodies = new HashMap<>();
 
     WriteCatalogBuilder(SqlSyntax syntax, DatabaseSettings.Handling hiddenTriggers) {
         this.syntax = syntax;
         this.hiddenTriggers = hiddenTriggers;
+        reads = new ReadCatalogBuilder(syntax);
+    }
+
+    ReadCatalogBuilder reads() {
+        return reads;
     }
 
     private Relation relation(String name) {
@@ -52,9 +59,10 @@ final class WriteCatalogBuilder {
         ownSchemas.add(SqlNames.normalize(schema));
     }
 
-    void addRelation(String schema, String name) {
-        schemas.add(SqlNames.normalize(schema));
-        var _ = relation(name);
+    void addRelation(TableName table) {
+        schemas.add(SqlNames.normalize(table.qualifier()));
+        var _ = relation(table.name());
+        reads.addRelation(table);
     }
 
     void addTrait(String table, WriteCatalog.Trait trait) {
@@ -68,23 +76,28 @@ final class WriteCatalogBuilder {
         }
     }
 
-    void addSource(String view, String table) {
-        relation(view).sources().add(SqlNames.normalize(table));
+    /** Adds a part of what a view reads. */
+    void addInputs(TableName view, SqlInputs inputs) {
+        inputs.relations().forEach(table -> relation(view.name()).sources().add(table.name()));
+        reads.addView(view, inputs);
     }
 
-    /** @param definition null or empty if it is hidden */
-    void addView(String view, @Nullable String definition) {
-        SqlText text = SqlText.of(Objects.toString(definition, ""), syntax);
-        if (text.must(tokens -> tokens.size() > 0)) {
-            text.union(SqlSources::relations).forEach(table -> addSource(view, table.joined()));
+    /** @param definition that of a view or synonym; null or empty if it is hidden */
+    void addView(TableName view, @Nullable String definition) {
+        String query = HEADER.matcher(Objects.toString(definition, "")).replaceFirst("");
+        SqlInputs inputs = query.isBlank() ? null : InputReader.ofBody(query, syntax);
+        if (inputs == null || inputs.isUnreadable()) {
+            addTrait(view.name(), WriteCatalog.Trait.INCOMPLETE);
+            reads.addView(view, null);
         } else {
-            addTrait(view, WriteCatalog.Trait.INCOMPLETE);
+            addInputs(view, inputs);
         }
     }
 
-    void addRelatives(String one, String other) {
-        relation(one).relatives().add(SqlNames.normalize(other));
-        relation(other).relatives().add(SqlNames.normalize(one));
+    void addChild(TableName parent, TableName child) {
+        relation(parent.name()).relatives().add(SqlNames.normalize(child.name()));
+        relation(child.name()).relatives().add(SqlNames.normalize(parent.name()));
+        reads.addChild(parent, child);
     }
 
     /**
@@ -93,7 +106,7 @@ final class WriteCatalogBuilder {
      * @param events names each that fires it, in upper case
      * @param source null if it is hidden, or is not SQL
      */
-    void addTrigger(Table table, String events, @Nullable String source) {
+    void addTrigger(TableName table, String events, @Nullable String source) {
         if (source == null && hiddenTriggers != DatabaseSettings.Handling.RESPECT) {
             return;
         }
@@ -133,11 +146,11 @@ final class WriteCatalogBuilder {
                 .collect(Collectors.toSet());
     }
 
-    Set<Table> tablesWithTriggers() {
+    Set<TableName> tablesWithTriggers() {
         return triggered;
     }
 
     WriteCatalog build() {
-        return new WriteCatalog(relations, routines, schemas, ownSchemas, Set.of());
+        return new WriteCatalog(relations, routines, schemas, ownSchemas, Set.of(), reads.build());
     }
 }

@@ -212,6 +212,17 @@ final class Bindings {
         return join(Stream.of(collection.getOrderBy(), collection.getManyToManyOrdering()));
     }
 
+    /** Returns the attributes of the elements that a collection's ordering names. */
+    static Stream<Value> orderedBy(Metadata metadata, Collection collection) {
+        PersistentClass element = target(metadata, collection.getElement());
+        Set<String> words = SqlNames.words(ordering(collection));
+        return element == null
+                ? Stream.empty()
+                : element.getSubclassPropertyClosure().stream()
+                        .filter(property -> words.contains(SqlNames.normalize(property.getName())))
+                        .map(Property::getValue);
+    }
+
     /** Returns the queries that stand in for an entity's tables. */
     static String subselects(PersistentClass entity) {
         return join(tables(entity).flatMap(table -> Stream.of(table.getSubselect(), table.getViewQuery())));

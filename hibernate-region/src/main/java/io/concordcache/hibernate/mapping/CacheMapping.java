@@ -45,12 +45,13 @@ public final class CacheMapping {
     private final Set<String> joinColumnLists = new HashSet<>();
     private final Set<String> withSnapshots = new HashSet<>();
     private final Map<Role, KeyShape> keyShapes = new HashMap<>();
-    private final Map<Role, Set<String>> sources = new HashMap<>();
+    private final Map<Role, RoleSources.Result> sources = new HashMap<>();
     private final Map<String, MappedTable> mappedTables;
     private final String querySignature;
     private final MappingLimitations limitations;
     private final DependencyGraph graph;
     private final ViewCandidates viewCandidates;
+    private final List<QualifiedTableName> allTables;
     private final List<QualifiedTableName> tables;
     private final Set<Identifier> namespaces;
 
@@ -61,8 +62,12 @@ public final class CacheMapping {
      */
     public record EntityColumns(EntityLayout layout, WrittenStateCheck afterInsert, WrittenStateCheck afterUpdate) {}
 
-    /** Must be called after the session factory has built its persisters. */
-    public CacheMapping(Metadata metadata, SessionFactoryImplementor factory) {
+    /**
+     * Must be called after the session factory has built its persisters.
+     *
+     * @param furtherSpaces the tables that the settings name for native queries
+     */
+    public CacheMapping(Metadata metadata, SessionFactoryImplementor factory, List<String> furtherSpaces) {
         SqlStringGenerationContext names = factory.getSqlStringGenerationContext();
         MappingSignatures describer = new MappingSignatures(metadata, names);
         Predicate<PersistentClass> isPerTenant = perTenantRule(metadata, factory);
@@ -100,31 +105,38 @@ public final class CacheMapping {
                         .collect(Collectors.joining())
                         .getBytes(StandardCharsets.UTF_8))
                 .toString();
+        boolean cachesQueries = factory.getSessionFactoryOptions().isQueryCacheEnabled();
+        signatures.keySet().stream()
+                .filter(role -> cachesQueries || access(factory, role) != null)
+                .forEach(role -> sources.put(role, RoleSources.of(role, metadata, names)));
         signatures.keySet().removeIf(role -> access(factory, role) == null);
         limitations = new MappingLimitations(metadata, factory.getSessionFactoryOptions(), signatures.keySet());
-        DependencyAnalyzer.Result analysis = DependencyAnalyzer.analyze(metadata);
-        graph = DependencyGraph.of(metadata, factory, analysis.dependencies(), signatures.keySet());
-        viewCandidates = new ViewCandidates(metadata, factory, analysis, graph, signatures.keySet());
+        List<Dependency> dependencies = DependencyAnalyzer.analyze(metadata);
+        graph = DependencyGraph.of(metadata, factory, dependencies, signatures.keySet(), furtherSpaces);
+        viewCandidates = new ViewCandidates(metadata, factory, dependencies, graph, signatures.keySet());
+        sources.forEach((role, ofRole) -> viewCandidates.declareFragments(role, ofRole.fragments()));
         mappedTables = MappedTable.allOf(metadata, names, factory);
         signatures
                 .keySet()
                 .forEach(role -> Optional.ofNullable(keyShape(metadata, role, factory))
                         .ifPresent(shape -> keyShapes.put(role, shape)));
         Bindings.roots(metadata).filter(this::needsSnapshots).forEach(root -> withSnapshots.add(root.getEntityName()));
-        signatures.keySet().forEach(role -> sources.put(role, new RoleSources(metadata, names).of(role)));
-        Set<String> read = sources.values().stream()
-                .flatMap(Set::stream)
+        Set<String> read = cachedRoles().stream()
+                .flatMap(role -> sourcesOf(role).stream())
                 .map(SqlNames::normalize)
                 .collect(Collectors.toSet());
-        tables = metadata.collectTableMappings().stream()
+        allTables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
-                .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()
-                        || read.contains(Bindings.name(table))
-                        || needsColumns(Bindings.name(table)))
                 .map(table -> new QualifiedTableName(
                         names.catalogWithDefault(table.getCatalogIdentifier()),
                         names.schemaWithDefault(table.getSchemaIdentifier()),
                         table.getNameIdentifier()))
+                .toList();
+        tables = allTables.stream()
+                .filter(table -> {
+                    String name = SqlNames.normalize(table.getTableName().getText());
+                    return cachesQueries || read.contains(name) || needsColumns(name);
+                })
                 .toList();
         namespaces = metadata.collectTableMappings().stream()
                 .flatMap(table -> Stream.of(
@@ -292,6 +304,11 @@ public final class CacheMapping {
         return namespaces;
     }
 
+    /** Returns all mapped tables, each of which may be a view through which Hibernate writes cached rows. */
+    public List<QualifiedTableName> allTables() {
+        return allTables;
+    }
+
     /** Returns the tables whose content may be cached. */
     public List<QualifiedTableName> tables() {
         return tables;
@@ -304,6 +321,12 @@ public final class CacheMapping {
 
     /** Returns the {@linkplain SqlNames#qualified qualified names} of the tables and views that a load of a cached role may read, mapped or not. */
     public Set<String> sourcesOf(Role role) {
-        return sources.getOrDefault(role, Set.of());
+        RoleSources.Result ofRole = sources.get(role);
+        return ofRole == null ? Set.of() : ofRole.names();
+    }
+
+    /** Returns what the mapping names for each role that is cached, or that a cached query may select. */
+    public Map<Role, RoleSources.Result> sources() {
+        return Collections.unmodifiableMap(sources);
     }
 }

@@ -30,7 +30,7 @@ public record Dependency(
         TARGETS,
         /** Is named in a formula, restriction or subselect. */
         SUBQUERY,
-        /** Is read by a view that the role reads, according to the database. */
+        /** Is not mapped, or is read by a view or function that the role reads, according to the database. */
         VIEW
     }
 

@@ -42,10 +42,6 @@ final class DependencyAnalyzer {
     private final Metadata metadata;
     private final Set<String> tables;
     private final List<Dependency> dependencies = new ArrayList<>();
-    private final Map<Role, Set<String>> unmappedSources = new HashMap<>();
-
-    /** @param unmappedSources the tables and views in each role's SQL that nothing maps, as they are written */
-    record Result(List<Dependency> dependencies, Map<Role, Set<String>> unmappedSources) {}
 
     private DependencyAnalyzer(Metadata metadata) {
         this.metadata = metadata;
@@ -53,22 +49,18 @@ final class DependencyAnalyzer {
     }
 
     /** Includes the roles that are not cached, because queries read them too. */
-    static Result analyze(Metadata metadata) {
+    static List<Dependency> analyze(Metadata metadata) {
         DependencyAnalyzer analyzer = new DependencyAnalyzer(metadata);
         Bindings.roots(metadata).forEach(analyzer::addEntity);
         metadata.getCollectionBindings().forEach(analyzer::addCollection);
         analyzer.addSourcesOfViews();
-        return new Result(analyzer.dependencies, analyzer.unmappedSources);
+        return analyzer.dependencies;
     }
 
     /** A role that reads the view of another entity also depends on the tables behind it. */
     private void addSourcesOfViews() {
         Map<String, Set<String>> sources = new HashMap<>();
-        Map<String, String> subselects = new HashMap<>();
         Bindings.roots(metadata).forEach(entity -> {
-            if (entity.getSynchronizedTables().isEmpty()) {
-                subselects.put(Bindings.name(entity.getTable()), Bindings.subselects(entity));
-            }
             Set<String> ofView = sources.computeIfAbsent(Bindings.name(entity.getTable()), first -> new HashSet<>());
             ofView.addAll(tablesIn(Bindings.subselects(entity)));
             entity.getSynchronizedTables().forEach(table -> ofView.add(SqlNames.normalize(table)));
@@ -77,7 +69,6 @@ final class DependencyAnalyzer {
         for (int i = 0; i < dependencies.size(); i++) {
             Dependency reader = dependencies.get(i);
             if (reader.use() == Use.SUBQUERY || reader.use() == Use.TARGETS) {
-                addUnmappedSources(reader.role(), subselects.getOrDefault(reader.table(), ""));
                 sources.getOrDefault(reader.table(), Set.of()).stream()
                         .map(table -> new Dependency(reader.role(), Use.SUBQUERY, table, null, null))
                         .filter(known::add)
@@ -158,10 +149,8 @@ final class DependencyAnalyzer {
                 new HashSet<>(SqlNames.words(sql + " " + Bindings.loader(metadata, collection.getLoaderName())));
         PersistentClass element = Bindings.target(metadata, collection.getElement());
         if (element != null) {
-            Set<String> ordering = SqlNames.words(Bindings.ordering(collection)); // names attributes or columns
-            criteria.addAll(Bindings.columns(element.getSubclassPropertyClosure().stream()
-                    .filter(property -> ordering.contains(SqlNames.normalize(property.getName())))
-                    .map(Property::getValue)));
+            criteria.addAll(Bindings.columns(Bindings.orderedBy(metadata, collection)));
+            addSubqueries(role, Bindings.expressions(Bindings.orderedBy(metadata, collection)), Set.of());
             if (collection instanceof IndexedCollection indexed && collection.isMap()) {
                 criteria.addAll(Bindings.columns(Stream.of(indexed.getIndex())));
             }
@@ -339,20 +328,9 @@ final class DependencyAnalyzer {
                 || !Bindings.read(metadata, sql).isReadable()) {
             Set<String> columns = columnsOf(sql);
             tablesIn(sql).forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
-            addUnmappedSources(role, sql);
         }
         declared.forEach(
                 table -> dependencies.add(new Dependency(role, Use.SUBQUERY, SqlNames.normalize(table), null, null)));
-    }
-
-    private void addUnmappedSources(Role role, String sql) {
-        Bindings.read(metadata, sql).readings().stream()
-                .flatMap(tokens -> SqlSources.relations(tokens).stream())
-                .map(SqlTokens::joined)
-                .filter(source -> !tables.contains(SqlNames.normalize(source)))
-                .forEach(source -> unmappedSources
-                        .computeIfAbsent(role, first -> new HashSet<>())
-                        .add(source));
     }
 
     private void add(Role role, Use use, Table table, @Nullable Set<String> columns, @Nullable KeySource keys) {

@@ -41,15 +41,21 @@ public final class DependencyGraph {
     }
 
     static DependencyGraph of(
-            Metadata metadata, SessionFactoryImplementor factory, List<Dependency> all, Set<Role> cached) {
+            Metadata metadata,
+            SessionFactoryImplementor factory,
+            List<Dependency> all,
+            Set<Role> cached,
+            List<String> furtherSpaces) {
         SqlStringGenerationContext names = factory.getSqlStringGenerationContext();
         Map<String, Set<String>> own = new TreeMap<>();
-        Stream.concat(
+        Stream.of(
+                        furtherSpaces.stream(),
                         metadata.collectTableMappings().stream()
                                 .filter(Table::isPhysicalTable)
                                 .map(table -> table.getQualifiedName(names)),
                         metadata.getEntityBindings().stream()
                                 .flatMap(entity -> entity.getSynchronizedTables().stream()))
+                .flatMap(Function.identity())
                 .forEach(space -> own.computeIfAbsent(SqlNames.normalize(space), table -> new TreeSet<>())
                         .add(space));
         metadata.getEntityBindings().stream()
@@ -149,6 +155,11 @@ public final class DependencyGraph {
 
     public Set<String> querySpacesOf(String table) {
         return querySpaces.getOrDefault(table, Set.of());
+    }
+
+    /** Returns the query spaces of which each shows every write to a table; none if writers ignore the table. */
+    public Set<String> spacesShowing(String table) {
+        return ownSpaces.ofTables.getOrDefault(table, querySpacesOf(table));
     }
 
     /** Returns the rules that the database reported, and the mapping's between other tables. */

@@ -73,7 +73,6 @@ public final class MappingLimitations {
             checkTimes(metadata, role, Bindings.values(each));
             checkSharing(metadata, role, Stream.concat(Stream.of(each.getElement()), Bindings.values(each)));
         });
-        warnings.addAll(VolatileSqlCheck.warnings(metadata, cached));
         metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(this::checkArray);
         Bindings.roots(metadata).forEach(root -> {
             Role role = new Role(Role.Kind.ENTITY, root.getEntityName());

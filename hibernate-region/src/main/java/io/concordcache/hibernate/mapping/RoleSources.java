@@ -1,75 +1,134 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.sql.SqlText;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Column;
 import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.Value;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the tables and views in which a hidden row changes what a load of a role returns. */
-record RoleSources(Metadata metadata, SqlStringGenerationContext names) {
-    Set<String> of(Role role) {
-        Stream<String> sources = switch (role.kind()) {
-            case ENTITY -> ofEntity(metadata.getEntityBinding(role.name()));
-            case NATURAL_ID -> ofRows(metadata.getEntityBinding(role.name()));
-            case COLLECTION -> ofCollection(metadata.getCollectionBinding(role.name()));
-        };
-        return sources.map(SqlNames::qualified).collect(Collectors.toSet());
+/** Finds in the mapping what a load of a role reads. An instance serves one role. */
+public final class RoleSources {
+    /**
+     * What the mapping of a role names.
+     *
+     * @param tables the mapped tables in which a hidden row changes what a load returns
+     * @param fragments the inputs of formulas, restrictions, read expressions, orderings, subselects and loaders
+     * @param declared the {@linkplain SqlNames#qualified qualified names} in {@code @Synchronize}
+     */
+    public record Result(Set<SqlInputs.Name> tables, SqlInputs fragments, Set<String> declared) {
+        /** Returns the qualified names of all relations. */
+        public Set<String> names() {
+            Set<String> names = new HashSet<>(declared);
+            all().relations().forEach(relation -> names.add(relation.qualified()));
+            return names;
+        }
+
+        /** Returns the inputs of the tables and the fragments. */
+        public SqlInputs all() {
+            return fragments.plus(new SqlInputs(List.copyOf(tables), Set.of(), Set.of(), null));
+        }
     }
 
-    private Stream<String> ofEntity(PersistentClass entity) {
-        return Stream.of(
-                        ofRows(entity),
-                        Bindings.values(entity).flatMap(this::ofValue),
-                        ofSql(Bindings.loader(metadata, entity.getLoaderName())))
-                .flatMap(Function.identity());
+    private final Metadata metadata;
+    private final SqlStringGenerationContext names;
+    private final Set<SqlInputs.Name> tables = new HashSet<>();
+    private final Set<String> declared = new HashSet<>();
+    private SqlInputs fragments = SqlInputs.NONE;
+
+    private RoleSources(Metadata metadata, SqlStringGenerationContext names) {
+        this.metadata = metadata;
+        this.names = names;
     }
 
-    private Stream<String> ofCollection(Collection collection) {
-        return Stream.of(
-                        ofTable(collection.getCollectionTable()),
-                        ofTarget(collection.getElement()),
-                        Bindings.values(collection).flatMap(this::ofValue),
-                        collection.getSynchronizedTables().stream(),
-                        ofSql(Bindings.restrictions(collection)),
-                        ofSql(Bindings.ordering(collection)),
-                        ofSql(Bindings.loader(metadata, collection.getLoaderName())))
-                .flatMap(Function.identity());
+    static Result of(Role role, Metadata metadata, SqlStringGenerationContext names) {
+        RoleSources sources = new RoleSources(metadata, names);
+        switch (role.kind()) {
+            case ENTITY -> sources.addEntity(metadata.getEntityBinding(role.name()));
+            case NATURAL_ID -> sources.addNaturalId(metadata.getEntityBinding(role.name()));
+            case COLLECTION -> sources.addCollection(metadata.getCollectionBinding(role.name()));
+        }
+        return new Result(sources.tables, sources.fragments, sources.declared);
     }
 
-    private Stream<String> ofRows(PersistentClass entity) {
-        return Stream.of(
-                        Bindings.tables(entity).flatMap(this::ofTable),
-                        entity.getSynchronizedTables().stream(),
-                        ofSql(Bindings.restrictions(entity)))
-                .flatMap(Function.identity());
+    private void addEntity(PersistentClass entity) {
+        addRows(entity);
+        Bindings.values(entity).forEach(this::addValue);
+        entity.getSubclassClosure().forEach(each -> addLoader(each.getLoaderName()));
+    }
+
+    private void addNaturalId(PersistentClass entity) {
+        addRows(entity);
+        Bindings.naturalId(entity).forEach(this::addExpressions);
+    }
+
+    private void addCollection(Collection collection) {
+        addTable(collection.getCollectionTable());
+        addTarget(collection.getElement());
+        Bindings.values(collection).forEach(this::addValue);
+        Bindings.orderedBy(metadata, collection).forEach(this::addExpressions);
+        collection.getSynchronizedTables().forEach(table -> declared.add(SqlNames.qualified(table)));
+        addSql(collection.getWhere());
+        addSql(collection.getManyToManyWhere());
+        addSql(collection.getOrderBy());
+        addSql(collection.getManyToManyOrdering());
+        addLoader(collection.getLoaderName());
+    }
+
+    private void addRows(PersistentClass entity) {
+        Bindings.tables(entity).forEach(this::addTable);
+        entity.getSynchronizedTables().forEach(table -> declared.add(SqlNames.qualified(table)));
+        addSql(entity.getWhere());
     }
 
     /** A join fetch of a hidden target loads the reference as null. */
-    private Stream<String> ofValue(Value value) {
-        return Stream.concat(
-                ofSql(Bindings.expressions(Stream.of(value))),
-                Bindings.leaves(value)
-                        .filter(leaf -> !(leaf instanceof OneToOne) || Bindings.isOneToOneWithState(leaf))
-                        .flatMap(this::ofTarget));
+    private void addValue(Value value) {
+        addExpressions(value);
+        Bindings.leaves(value)
+                .filter(leaf -> !(leaf instanceof OneToOne) || Bindings.isOneToOneWithState(leaf))
+                .forEach(this::addTarget);
     }
 
-    private Stream<String> ofTarget(Value value) {
+    private void addExpressions(Value value) {
+        value.getSelectables()
+                .forEach(each -> addSql(each instanceof Column column ? column.getCustomRead() : each.getText()));
+    }
+
+    private void addTarget(Value value) {
         PersistentClass target = Bindings.target(metadata, value);
-        return target == null ? Stream.empty() : ofRows(target);
+        if (target != null) {
+            addRows(target);
+        }
     }
 
-    private Stream<String> ofTable(Table table) {
-        return table.getSubselect() == null ? Stream.of(table.getQualifiedName(names)) : ofSql(table.getSubselect());
+    private void addTable(Table table) {
+        if (table.getSubselect() != null) {
+            addSql(table.getSubselect());
+        } else if (!table.isAbstractUnionTable()) {
+            tables.add(SqlInputs.Name.of(table.getQualifiedName(names)));
+        }
     }
 
-    private Stream<String> ofSql(String sql) {
-        return SqlSources.of(Bindings.read(metadata, sql)).stream();
+    private void addLoader(@Nullable String name) {
+        String sql = Bindings.loader(metadata, name);
+        if (name != null && sql.isEmpty()) {
+            fragments = fragments.plus(SqlInputs.ofUnknown("a loader in HQL"));
+        }
+        addSql(sql);
+    }
+
+    private void addSql(@Nullable String fragment) {
+        if (fragment != null && !fragment.isBlank()) {
+            SqlSyntax syntax = SqlSyntax.of(metadata.getDatabase().getDialect());
+            fragments = fragments.plus(InputReader.ofBody(SqlText.withoutPlaceholders(fragment), syntax));
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Finds what a query or a fragment selects from. */
@@ -13,7 +14,7 @@ public final class SqlSources {
     /** Stands for the sources of an unreadable text, which may be any. */
     public static final String ANY = "*";
 
-    private static final List<String> BEFORE_SOURCE = List.of("from", "join", "straight_join", "table");
+    private static final List<String> BEFORE_SOURCE = List.of("from", "join", "straight_join", "apply", "table");
     private static final List<String> CALLS_WITH_FROM = List.of("extract", "trim", "substring", "substr", "overlay");
     private static final List<String> OTHER_CLAUSES = List.of("select", "where", "group", "order");
     private static final List<String> MODIFIERS = List.of("only", "lateral");
@@ -36,10 +37,8 @@ public final class SqlSources {
 
     /** Returns the names of the tables and views. Omits functions and common table expressions. */
     public static List<SqlTokens> relations(SqlTokens tokens) {
-        Set<String> omitted = new HashSet<>(Set.of("dual"));
-        IntStream.range(0, tokens.size())
-                .filter(i -> definesCommonTable(tokens, i))
-                .forEach(i -> omitted.add(SqlNames.normalize(tokens.text(i))));
+        Set<String> omitted = commonTables(tokens);
+        omitted.add("dual");
         return startsOfSources(tokens).stream()
                 .filter(start -> !tokens.is(tokens.endOfName(start), '('))
                 .map(start -> nameAt(tokens, start))
@@ -47,11 +46,19 @@ public final class SqlSources {
                 .toList();
     }
 
+    /** Returns a new set of the normalized names of the common table expressions. */
+    static Set<String> commonTables(SqlTokens tokens) {
+        return IntStream.range(0, tokens.size())
+                .filter(i -> definesCommonTable(tokens, i))
+                .mapToObj(i -> SqlNames.normalize(tokens.text(i)))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
     private static SqlTokens nameAt(SqlTokens tokens, int start) {
         return tokens.slice(start, tokens.endOfName(start));
     }
 
-    private static boolean definesCommonTable(SqlTokens tokens, int name) {
+    static boolean definesCommonTable(SqlTokens tokens, int name) {
         if (!tokens.isName(name)
                 || !(tokens.is(name - 1, "with") || tokens.is(name - 1, "recursive") || tokens.is(name - 1, ','))) {
             return false;
@@ -61,7 +68,7 @@ public final class SqlSources {
         return tokens.is(as, "as") && tokens.is(tokens.is(query, "materialized") ? query + 1 : query, '(');
     }
 
-    private static List<Integer> startsOfSources(SqlTokens tokens) {
+    static List<Integer> startsOfSources(SqlTokens tokens) {
         List<Integer> starts = new ArrayList<>();
         boolean[] isInFrom = new boolean[tokens.size() + 1]; // by depth
         boolean[] isInCall = new boolean[tokens.size() + 1];

@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
-import org.hibernate.boot.model.naming.Identifier;
-import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -32,17 +30,22 @@ public final class ViewCandidates {
             "(?:information_schema|performance_schema|mysql|sys)\\..*|(?:.*\\.)?seq_\\d+_to_\\d+(?:_step_\\d+)?");
 
     private final Map<String, Readers> readers = new HashMap<>();
+
+    /** The part of {@link #readers} that has no {@code @Synchronize}. */
+    private final Map<String, Readers> undeclaredReaders = new HashMap<>();
+
     private final Map<String, Set<String>> declared = new HashMap<>();
-    private final Set<String> declaringRoles = new HashSet<>();
+    private final Map<String, Set<String>> declaredByRoles = new HashMap<>();
+    private final Set<String> mapped = new HashSet<>();
     private final Set<String> writable = new HashSet<>();
-    private final Set<QualifiedTableName> unmapped = new HashSet<>();
 
     ViewCandidates(
             Metadata metadata,
             SessionFactoryImplementor factory,
-            DependencyAnalyzer.Result analysis,
+            List<Dependency> dependencies,
             DependencyGraph graph,
             Set<Role> cached) {
+        metadata.collectTableMappings().forEach(table -> mapped.add(Bindings.name(table)));
         Set<String> undeclared = new HashSet<>();
         for (RootClass root : Bindings.roots(metadata).toList()) {
             List<String> tables = Bindings.tables(root).map(Bindings::name).toList();
@@ -67,8 +70,7 @@ public final class ViewCandidates {
         }
         declared.keySet().removeAll(undeclared);
 
-        boolean cachesQueries = factory.getSessionFactoryOptions().isQueryCacheEnabled();
-        for (Dependency each : analysis.dependencies()) {
+        for (Dependency each : dependencies) {
             addReader(each.table(), each.role(), cached, graph.spacesReading(each));
         }
         metadata.getCollectionBindings().forEach(each -> addLinks(metadata, each, cached));
@@ -80,26 +82,28 @@ public final class ViewCandidates {
                 .collect(Collectors.groupingBy(SqlNames::normalize))
                 .forEach((name, namesakes) -> {
                     if (namesakes.stream().allMatch(system.asMatchPredicate())) {
-                        readers.remove(name);
+                        undeclaredReaders.remove(name);
                     }
                 });
-        analysis.unmappedSources().forEach((role, sources) -> {
-            if (!declaringRoles.contains(role.name()) && (cachesQueries || cached.contains(role))) {
-                for (String source : sources) {
-                    if (!system.matcher(SqlNames.qualified(source)).matches()) {
-                        addReader(SqlNames.normalize(source), role, cached, graph.spacesOf(role));
-                        unmapped.add(parse(source, factory));
-                    }
-                }
-            }
-        });
+    }
+
+    /** Lets the {@code @Synchronize} of a role also stand for the unmapped names in its fragments. */
+    void declareFragments(Role role, SqlInputs fragments) {
+        Set<String> named = declaredByRoles.get(role.name());
+        if (named != null) {
+            fragments.relations().stream()
+                    .map(SqlInputs.Name::name)
+                    .filter(name -> !mapped.contains(name))
+                    .forEach(name ->
+                            declared.computeIfAbsent(name, _ -> new HashSet<>()).addAll(named));
+        }
     }
 
     /** Returns whether the entity or collection has {@code @Synchronize}. */
     private boolean declare(String role, List<String> ownTables, Stream<String> synchronizedTables) {
         Set<String> named = synchronizedTables.map(SqlNames::normalize).collect(Collectors.toSet());
         if (!named.isEmpty()) {
-            declaringRoles.add(role);
+            declaredByRoles.put(role, named);
             ownTables.forEach(table ->
                     declared.computeIfAbsent(table, first -> new HashSet<>()).addAll(named));
         }
@@ -107,8 +111,9 @@ public final class ViewCandidates {
     }
 
     private void addReader(String table, Role role, Set<Role> cached, Set<String> spaces) {
-        if (!declaringRoles.contains(role.name()) && !declared.containsKey(table)) {
-            Readers ofTable = collected(table);
+        boolean isDeclared = hasSynchronize(role) || declared.containsKey(table);
+        for (Map<String, Readers> all : isDeclared ? List.of(readers) : List.of(readers, undeclaredReaders)) {
+            Readers ofTable = all.computeIfAbsent(table, _ -> new Readers(new HashSet<>(), new HashSet<>()));
             ofTable.spaces().addAll(spaces);
             if (cached.contains(role)) {
                 ofTable.roles().add(role);
@@ -120,52 +125,28 @@ public final class ViewCandidates {
     private void addLinks(Metadata metadata, Collection collection, Set<Role> cached) {
         Role role = new Role(Role.Kind.COLLECTION, collection.getRole());
         PersistentClass element = Bindings.target(metadata, collection.getElement());
-        if (element != null && !collection.isOneToMany() && cached.contains(role) && !hasSynchronize(role)) {
-            Bindings.tables(element)
-                    .forEach(table -> collected(Bindings.name(table)).roles().add(role));
+        if (element != null && !collection.isOneToMany()) {
+            Bindings.tables(element).forEach(table -> addReader(Bindings.name(table), role, cached, Set.of()));
         }
     }
 
-    private Readers collected(String table) {
-        return readers.computeIfAbsent(table, first -> new Readers(new HashSet<>(), new HashSet<>()));
-    }
-
-    private static QualifiedTableName parse(String source, SessionFactoryImplementor factory) {
-        String[] parts = source.split("\\.", -1);
-        Identifier qualifier = part(parts, 2);
-        Identifier name = Identifier.toIdentifier(parts[parts.length - 1]);
-        return factory.getJdbcServices().getDialect() instanceof MySQLDialect
-                ? new QualifiedTableName(qualifier, null, name)
-                : new QualifiedTableName(part(parts, 3), qualifier, name);
-    }
-
-    private static @Nullable Identifier part(String[] parts, int fromEnd) {
-        return parts.length < fromEnd ? null : Identifier.toIdentifier(parts[parts.length - fromEnd]);
-    }
-
-    /** Returns the names in formulas, restrictions, subselects and loaders that nothing maps, except those of the database's own tables. */
-    public Set<QualifiedTableName> unmapped() {
-        return unmapped;
-    }
-
-    /** Returns what follows the tables of a view with this name. That excludes all that already follow a {@code @Synchronize}. */
+    /** Returns what follows the tables of a view with this name. */
     Readers readersOf(String name) {
         return readers.getOrDefault(name, Readers.NONE);
     }
 
-    /** Returns the readers of some names, each of which may turn out to be a view. */
+    /** Returns the readers of some names, each of which may turn out to be a view. That excludes all that follow a {@code @Synchronize}. */
     public Readers readersOf(Stream<String> names) {
-        return Readers.union(names.map(this::readersOf));
+        return Readers.union(names.map(name -> undeclaredReaders.getOrDefault(name, Readers.NONE)));
     }
 
     /** Returns the tables that {@code @Synchronize} names, or null unless all entities and collections on this name have it. */
-    @Nullable
-    Set<String> declaredTablesOf(String name) {
+    public @Nullable Set<String> declaredTablesOf(String name) {
         return declared.get(name);
     }
 
     boolean hasSynchronize(Role role) {
-        return declaringRoles.contains(role.name());
+        return declaredByRoles.containsKey(role.name());
     }
 
     /** Returns whether an entity or collection that can be updated is mapped to this name, which is rare for a view. */

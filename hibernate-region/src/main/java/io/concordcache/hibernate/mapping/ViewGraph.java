@@ -23,34 +23,43 @@ public final class ViewGraph {
     /** The views of several tables, by {@linkplain #keyOf key}. */
     private final Set<String> joins = new HashSet<>();
 
-    private final Map<String, Readers> incomplete = new HashMap<>();
-
-    /** @param views by their {@linkplain SqlNames#qualified qualified names} in the mapping */
-    public ViewGraph(CacheMapping mapping, Map<String, View> views) {
+    /**
+     * Adds to the mapping what the catalog has shown.
+     *
+     * @param views by their {@linkplain SqlNames#qualified qualified names} in the mapping
+     * @param hidden by role, the tables that its fragments read although the mapping does not show it
+     */
+    public ViewGraph(CacheMapping mapping, Map<String, View> views, Map<Role, Set<String>> hidden) {
         this.mapping = mapping;
         candidates = mapping.viewCandidates();
         Map<String, Set<String>> spaces = new HashMap<>();
         views.forEach((qualified, view) -> {
             String name = SqlNames.normalize(qualified);
             Readers readers = readersOf(qualified);
-            Set<String> declared = candidates.declaredTablesOf(name);
-            for (String table : declared == null ? view.tables() : declared) {
-                spaces.computeIfAbsent(table, first -> new HashSet<>()).addAll(readers.spaces());
-                readers.roles()
-                        .forEach(role -> origins.computeIfAbsent(
-                                        new Dependency(role, Dependency.Use.VIEW, table, null, null),
-                                        first -> new HashSet<>())
-                                .add(name));
-            }
-            if (!view.isComplete() && declared == null) {
-                incomplete.put(qualified, readers);
-            }
+            view.tables().forEach(table -> addReaders(table, readers, name, spaces));
             if (view.hasSeveralTables()) {
                 joins.add(keyOf(qualified));
             }
-            written.put(keyOf(qualified), writtenThrough(name, view));
+            Set<String> behind = new HashSet<>(view.tables());
+            behind.remove(name);
+            written.put(keyOf(qualified), behind);
         });
-        graph = views.isEmpty() ? mapping.graph() : mapping.graph().with(origins.keySet(), spaces);
+        hidden.forEach((role, tables) -> {
+            Readers readers = new Readers(
+                    mapping.cachedRoles().contains(role) ? Set.of(role) : Set.of(),
+                    mapping.graph().spacesOf(role));
+            tables.forEach(table -> addReaders(table, readers, "", spaces));
+        });
+        graph = spaces.isEmpty() ? mapping.graph() : mapping.graph().with(origins.keySet(), spaces);
+    }
+
+    /** @param view empty if a fragment reads the table */
+    private void addReaders(String table, Readers readers, String view, Map<String, Set<String>> spaces) {
+        spaces.computeIfAbsent(table, _ -> new HashSet<>()).addAll(readers.spaces());
+        for (Role role : readers.roles()) {
+            origins.computeIfAbsent(new Dependency(role, Dependency.Use.VIEW, table, null, null), _ -> new HashSet<>())
+                    .add(view);
+        }
     }
 
     /** A view may have the name of its table, in another schema. */
@@ -79,24 +88,9 @@ public final class ViewGraph {
                 : all;
     }
 
-    private Set<String> writtenThrough(String name, View view) {
-        Set<String> declared = candidates.declaredTablesOf(name);
-        Set<String> tables = new HashSet<>(declared == null ? view.tables() : declared);
-        if (view.isComplete()) {
-            tables.retainAll(view.tables());
-        }
-        tables.remove(name);
-        return tables;
-    }
-
     /** Returns the dependencies of the mapping and those through views. */
     public DependencyGraph graph() {
         return graph;
-    }
-
-    /** Returns the readers of each view that may have further tables, by its qualified name. */
-    public Map<String, Readers> incomplete() {
-        return incomplete;
     }
 
     /** Returns the tables that a write to this name may change besides; none unless it is a view. */

@@ -52,7 +52,7 @@ public final class WatchedTableAnalyzer {
      * @param excludedFromQueries normalized names
      */
     public List<WatchedTable> tablesOf(Set<String> roots, List<String> further, List<String> excludedFromQueries) {
-        Set<String> names = DependencyAnalyzer.analyze(metadata).dependencies().stream()
+        Set<String> names = DependencyAnalyzer.analyze(metadata).stream()
                 .filter(each -> roots.contains(rootOf(each.role())))
                 .map(Dependency::table)
                 .filter(table -> !mapping.graph().dependenciesOn(table).isEmpty()

@@ -36,14 +36,19 @@ public final class SqlText {
         return new SqlText(sql, SqlTokenizer.readings(sql, syntax));
     }
 
+    /** Reads SQL from a mapping, {@linkplain #withoutPlaceholders without its placeholders}. */
+    public static SqlText ofMapping(String sql, SqlSyntax syntax) {
+        return of(withoutPlaceholders(sql), syntax);
+    }
+
     /**
-     * Reads SQL from a mapping, in which Hibernate has not yet replaced its placeholders and escaped colons. The default schema is omitted, and a
+     * Converts SQL from a mapping, in which Hibernate has not yet replaced its placeholders and escaped colons. The default schema is omitted, and a
      * placeholder that resembles a dollar quote becomes {@code {alias}}.
      */
-    public static SqlText ofMapping(String sql, SqlSyntax syntax) {
+    public static String withoutPlaceholders(String sql) {
         String unqualified =
                 QUALIFIER_PLACEHOLDER.matcher(sql.replace("\\:", ":")).replaceAll("");
-        return of(DOLLAR_PLACEHOLDER.matcher(unqualified).replaceAll("{alias}"), syntax);
+        return DOLLAR_PLACEHOLDER.matcher(unqualified).replaceAll("{alias}");
     }
 
     /** Returns an identifier in lower case, without its qualifiers and quotes. */

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
@@ -78,7 +79,11 @@ public final class ClearReport {
     }
 
     private void add(Role role, ClearCause cause, String write, String remedy) {
-        if (mapping.signature(role) != null && !context.database().visibility().isKnownToDiffer(role)) {
+        InputAnalysis inputs = context.database().inputs();
+        boolean isKnown = inputs == null || inputs.of(role).unknown() == null;
+        if (isKnown
+                && mapping.signature(role) != null
+                && !context.database().visibility().isKnownToDiffer(role)) {
             reasons.merge(role, cause.missReason(), (one, other) -> one == other ? one : MissReason.CLEARED);
             roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
                     .add(role.label());

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
@@ -27,9 +28,11 @@ record StatementUnlockWaits(RegionContext context) {
         // A find with a fetch plan may already hold cached values, which are older than a new timestamp.
         if (waits.mayAdvance()
                 && !(transaction.reads().find() != null && transaction.view().hasHit())) {
-            Set<String> tables = Objects.requireNonNullElse(query.getAffectedTableNames(), Set.of());
             boolean isCacheable =
                     Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled());
+            Set<String> tables = isCacheable && context.database().inputs() instanceof InputAnalysis inputs
+                    ? inputs.spacesOf(query)
+                    : Objects.requireNonNullElse(query.getAffectedTableNames(), Set.of());
             waits.beforeQuery(
                     tables.size(), scope -> leavesAbsent(scope, tables) || (isCacheable && hasSpace(scope, tables)));
         }

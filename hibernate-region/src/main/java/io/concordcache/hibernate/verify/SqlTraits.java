@@ -1,13 +1,11 @@
 package io.concordcache.hibernate.verify;
 
-import io.concordcache.hibernate.mapping.VolatileSqlCheck;
 import java.util.regex.Pattern;
 
 /** Tells from a statement's text how two executions on the same data may differ. A wrong guess only prevents a report. */
 final class SqlTraits {
     private static final Pattern ARBITRARY = words(
-            "\\w*agg|group_concat|any_value|mode(?=\\s*\\()|over|distinct\\s+on|tablesample|sample(?=\\s*\\()|skip\\s+locked|readpast|nolock"
-                    + "|(?:\\w*uuid\\w*|newid|sys_guid|nextval|curtime|utc_\\w+|(?:unix|statement|transaction)_timestamp)(?=\\s*\\()|next\\s+value");
+            "\\w*agg|group_concat|any_value|mode(?=\\s*\\()|over|distinct\\s+on|sample(?=\\s*\\()|readpast|nolock");
     private static final Pattern LIMIT = words("limit|offset|top|rownum|fetch\\s+(?:first|next)");
     private static final Pattern SELECT = words("select");
     private static final Pattern AGGREGATE =
@@ -20,9 +18,9 @@ final class SqlTraits {
         return Pattern.compile("(?i)(?<![.\\w])(?:" + alternatives + ")\\b");
     }
 
-    /** Returns whether the result depends on the time, the user, chance or the query plan. */
+    /** Returns whether the result depends on chance or the query plan. */
     static boolean isVolatile(String sql) {
-        return VolatileSqlCheck.isVolatile(sql) || ARBITRARY.matcher(sql).find();
+        return ARBITRARY.matcher(sql).find();
     }
 
     static boolean hasLimit(String sql) {

@@ -14,6 +14,7 @@ import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.sql.SqlWrite;
+import io.concordcache.hibernate.sql.TextCache;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Finds what a statement changes in the cache of one session factory. Thread-safe. */
 public final class WriteTranslator {
     private static final int MAX_TEMPORARY_TABLES = 1_000;
+
+    /** The bytes of a plan for each character, because each literal key of a few digits becomes several objects. */
+    private static final int KEYED_FACTOR = 16;
 
     private final RegionContext context;
     private final SqlSyntax syntax;
@@ -44,8 +48,8 @@ public final class WriteTranslator {
             @Nullable DatabaseSchema schema,
             boolean isOutdated,
             WriteEffects.Database database,
-            PlanCache ofApplication,
-            PlanCache ofHibernate) {}
+            TextCache<WritePlan> ofApplication,
+            TextCache<WritePlan> ofHibernate) {}
 
     /** @param mapped all tables of the mapping */
     public WriteTranslator(RegionContext context, List<WatchedTable> mapped) {
@@ -62,7 +66,7 @@ public final class WriteTranslator {
      */
     public WritePlan planOf(String sql, boolean isReported) {
         Plans current = plans();
-        PlanCache cache = isReported ? current.ofHibernate : current.ofApplication;
+        TextCache<WritePlan> cache = isReported ? current.ofHibernate : current.ofApplication;
         WritePlan plan = cache.get(sql);
         if (plan == null) {
             SqlSummary statement = SqlReader.read(sql, syntax);
@@ -77,6 +81,10 @@ public final class WriteTranslator {
             cache.put(sql, plan);
         }
         return plan;
+    }
+
+    private static TextCache<WritePlan> newCache() {
+        return new TextCache<>(plan -> plan.keyed().isEmpty() ? 1 : KEYED_FACTOR);
     }
 
     private static SqlSummary onlyCalls(SqlSummary statement) {
@@ -157,8 +165,8 @@ public final class WriteTranslator {
                     isOutdated,
                     new WriteEffects.Database(
                             catalog, context.mapping().graph().cascades(cascades), temporaryTables::contains),
-                    new PlanCache(),
-                    new PlanCache());
+                    newCache(),
+                    newCache());
             plans = known;
         }
         return known;

@@ -1,7 +1,5 @@
 package io.concordcache.hibernate.database;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.database.ViewEntities.Bargain;
 import io.concordcache.hibernate.database.ViewEntities.Book;
@@ -103,19 +101,5 @@ class H2ViewTest extends ViewContract {
         cut.endOutage();
 
         assertCaches(BARGAIN, 5);
-    }
-
-    @Test
-    void aViewThatCallsAFunctionGetsAWarning() {
-        sql(
-                "create alias magnitude for 'java.lang.Math.abs(long)'",
-                "create or replace view rating as select book as id, magnitude(count(*)) as reviews from review group by book");
-        try {
-            open(Map.of(), ViewEntities.Rating.class);
-
-            assertThat(logged(HIDDEN)).singleElement().asString().contains("[rating]", "@Synchronize");
-        } finally {
-            sql("drop view rating", RATING);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import static io.concordcache.hibernate.database.Uncached.assertNotCached;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.database.ViewEntities.Book;
@@ -28,17 +29,14 @@ class MariaDbViewTest extends MysqlFamilyViewContract {
         @Id
         long id;
 
-        @Formula("(select count(*) from information_schema.schemata z where 1 = 0)")
-        long schemas;
-
         @Formula("(select sum(z.seq) from seq_1_to_3 z)")
         long total;
     }
 
     @Test
-    void systemAndSequenceTablesAreNotMissingViews() {
+    void aSequenceOfNumbersIsNoInput() {
         openBoth(Map.of(), Book.class, Counted.class);
-        var total = find(Counted.class, 1, each -> each.total + each.schemas);
+        var total = find(Counted.class, 1, each -> each.total);
         assertCaches(total, 6);
 
         write(session -> session.persist(new Book()));
@@ -55,18 +53,14 @@ class MariaDbViewTest extends MysqlFamilyViewContract {
     }
 
     @Test
-    void aNameThatASelectReadsAndTheCatalogLacksCostsNoHits() {
+    void aTemporaryTableIsNotCached() {
         open(
                 Map.of("hibernate.connection.url", url + "&initSql=create temporary table loan select 1 as id"),
                 Book.class,
                 Loan.class);
         write(session -> session.find(Book.class, 1L).price++);
         assertThat(logged("has not found")).hasSize(1);
-        var loan = find(Loan.class, 1, each -> each.id);
-        assertCaches(loan, 1);
 
-        write(session -> session.persist(new Book()));
-
-        assertHit(loan, 1);
+        assertNotCached(reader, find(Loan.class, 1, each -> each.id), 1, "loan");
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import static io.concordcache.hibernate.database.Uncached.assertNotCached;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.DatabaseServer;
@@ -10,6 +11,7 @@ import io.concordcache.hibernate.database.ViewEntities.Stock;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.hibernate.Session;
@@ -26,26 +28,25 @@ abstract class MysqlFamilyViewContract extends ServerViewContract {
     }
 
     @Test
-    void viewsWhoseTablesAreHiddenGetOneWarningEach() {
+    void aHiddenViewNeedsSynchronizeOrAGrant() {
         DatabaseServer.execute(
                 adminUrl, "create user if not exists visitor", "grant select, insert, update, delete on * to visitor");
         Map<String, String> settings = Map.of("hibernate.connection.url", url.replace("user=app", "user=visitor"));
 
         open(settings, Book.class, Rating.class, Listing.class, Stock.class);
-        assertThat(logged(HIDDEN)).singleElement().asString().contains("[rating]", "@Synchronize", "SHOW VIEW");
-
-        assertCaches(REVIEWS, 1);
-        assertCaches(query("select reviews from rating"), 1);
-        assertCaches(STOCK, 2);
-        assertCaches(query("select id from stock"), 1);
-        assertThat(logged(HIDDEN)).hasSize(2).last().asString().contains("[stock]");
+        assertNotCached(reader, REVIEWS, 1, "the view rating, whose definition is hidden");
+        assertNotCached(reader, STOCK, 2, "the view stock");
+        var listed =
+                List.of(find(Listing.class, 1, each -> each.price), query("select price from listing where id = 1"));
+        listed.forEach(read -> assertCaches(read, 1));
+        write(session -> session.find(Book.class, 1L).price = 5);
+        listed.forEach(read -> assertCaches(read, 5));
 
         DatabaseServer.execute(adminUrl, "grant show view on * to visitor");
         open(settings, Book.class, Rating.class);
         assertCaches(REVIEWS, 1);
         executeNative("insert into review values (2, 1)", "review");
         assertCaches(REVIEWS, 2);
-        assertThat(logged(HIDDEN)).hasSize(2);
     }
 
     @Entity(name = "engines")
@@ -58,14 +59,14 @@ abstract class MysqlFamilyViewContract extends ServerViewContract {
     }
 
     @Test
-    void aMappedSystemTableIsNotAMissingView() {
+    void aMappedSystemTableIsNotCachedAndIsNoMissingView() {
         openBoth(Map.of(), Book.class, Engine.class);
         Function<Session, Object> engine = session -> session.find(Engine.class, "InnoDB").engine;
-        assertCaches(engine, "InnoDB");
 
         write(session -> session.persist(new Book()));
 
-        assertHit(engine, "InnoDB");
+        assertThat(logged("has not found")).isEmpty();
+        assertNotCached(reader, engine, "InnoDB", "information_schema.engines");
     }
 
     @Test

@@ -1,13 +1,12 @@
 package io.concordcache.hibernate.database;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.concordcache.hibernate.database.Uncached.assertNotCached;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_ONLY;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.database.ViewEntities.Bargain;
 import io.concordcache.hibernate.database.ViewEntities.Book;
-import io.concordcache.hibernate.database.ViewEntities.Listing;
 import io.concordcache.hibernate.database.ViewEntities.Rating;
 import io.concordcache.hibernate.database.ViewEntities.Shelf;
 import io.concordcache.hibernate.stress.Database;
@@ -52,7 +51,6 @@ class PostgresqlViewTest extends ServerViewContract {
 
             executeNative("refresh materialized view rating", "rating");
             assertCaches(REVIEWS, 2);
-            assertThat(logged(HIDDEN)).isEmpty();
         });
     }
 
@@ -69,17 +67,6 @@ class PostgresqlViewTest extends ServerViewContract {
             executeNative("insert into first_vote values (1)", "first_vote");
 
             assertCaches(REVIEWS, 2);
-        });
-    }
-
-    @Test
-    void aViewThatCallsAFunctionGetsAWarning() {
-        sql(
-                "create function reviews(bigint) returns bigint stable language sql as 'select count(*) from review where book = $1'");
-        withRating("create view rating as select id, reviews(id) from book", () -> {
-            open(Map.of(), Rating.class, Bargain.class, Listing.class);
-
-            assertThat(logged(HIDDEN)).singleElement().asString().contains("[rating]", "@Synchronize");
         });
     }
 
@@ -115,16 +102,13 @@ class PostgresqlViewTest extends ServerViewContract {
     }
 
     @Test
-    void aFormulaOnATableThatTheCatalogDoesNotShowKeepsItsHits() {
+    void aFormulaOnATemporaryTableIsNotCached() {
         sql("alter view worth rename to former");
         try {
             open(Map.of("hibernate.connection.pool_size", 1), ViewEntities.Valuation.class, Book.class);
             executeNative("create temporary table worth as select 1 as id, 3 as total");
-            assertCaches(VALUATION, 3);
 
-            write(session -> session.find(Book.class, 1L).price = 5);
-
-            assertHit(VALUATION, 3);
+            assertNotCached(reader, VALUATION, 3, "worth");
         } finally {
             sql("alter view former rename to worth");
         }

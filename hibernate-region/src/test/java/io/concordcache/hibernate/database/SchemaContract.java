@@ -269,7 +269,8 @@ abstract class SchemaContract {
 
         try (Connection connection = DriverManager.getConnection(server.adminUrl(ownerUrl))) {
             Set<String> tables = Set.of("note", "folder", "word");
-            DatabaseSchema expected = new SchemaReader(connection, new JdbcCatalog(connection), context.mapping())
+            DatabaseSchema expected = new SchemaReader(
+                            connection, new JdbcCatalog(connection), context.mapping(), false)
                     .read(new DatabaseSchema(List.of(), Map.of(), tables), tables);
 
             assertThat(schema.cascades()).hasSize(4).hasSameElementsAs(expected.cascades());

@@ -39,7 +39,6 @@ abstract class ViewContract extends LibraryFixture {
     static final String RATING =
             "create view rating as select book as id, count(*) as reviews from review group by book";
     static final String WORTH = "create view Worth as select shelf as id, sum(price) as total from book group by shelf";
-    static final String HIDDEN = "does not name all tables";
 
     static final Function<Session, Object> BARGAIN = find(Bargain.class, 1, each -> each.price);
     static final Function<Session, Object> BOOK = find(Book.class, 1, each -> each.price);
@@ -178,7 +177,6 @@ abstract class ViewContract extends LibraryFixture {
 
         assertCaches(bargains, 3);
         assertCaches(STOCK, 3);
-        assertThat(logged(HIDDEN)).isEmpty();
     }
 
     @Test
@@ -234,15 +232,12 @@ abstract class ViewContract extends LibraryFixture {
     }
 
     @Test
-    void otherTablesAndThoseThatSynchronizeOmitCostNoHits() {
+    void otherTablesCostNoHits() {
         List<Function<Session, Object>> reads = List.of(
                 find(Listing.class, 1, each -> each.price), query("select price from listing where id = 1"), BARGAIN);
         reads.forEach(read -> assertCaches(read, 1));
 
-        write(session -> {
-            session.find(Shelf.class, 1L).name = "low";
-            session.find(Visitor.class, 1L).visits++;
-        });
+        write(session -> session.find(Visitor.class, 1L).visits++);
 
         reads.forEach(read -> assertHit(read, 1));
     }
@@ -288,8 +283,8 @@ abstract class ViewContract extends LibraryFixture {
         } finally {
             sql(RATING, WORTH);
         }
-        assertCaches(VALUATION, 3);
         assertCaches(REVIEWS, 1);
+        assertCaches(VALUATION, 3);
 
         write(session -> session.remove(session.find(Book.class, 1L)));
 

@@ -1,17 +1,17 @@
-package io.concordcache.hibernate.write;
+package io.concordcache.hibernate.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class PlanCacheTest {
+class TextCacheTest {
     @Test
     void textsWithLiteralsDisplaceEachOtherButNotOneInUse() {
-        PlanCache cache = new PlanCache();
-        cache.put("select ?", WritePlan.NOTHING);
+        TextCache<String> cache = new TextCache<>(_ -> 1);
+        cache.put("select ?", "plan");
 
         for (int i = 0; i < 50_000; i++) {
-            cache.put("select " + i, WritePlan.NOTHING);
+            cache.put("select " + i, "plan");
             assertThat(cache.get("select ?")).isNotNull();
         }
 
@@ -21,10 +21,10 @@ class PlanCacheTest {
 
     @Test
     void aHugeTextIsNotKept() {
-        PlanCache cache = new PlanCache();
-        String sql = "x".repeat(PlanCache.MAX_WEIGHT);
+        TextCache<String> cache = new TextCache<>(_ -> 1);
+        String sql = "x".repeat(TextCache.MAX_WEIGHT);
 
-        cache.put(sql, WritePlan.NOTHING);
+        cache.put(sql, "plan");
 
         assertThat(cache.get(sql)).isNull();
     }

@@ -1,0 +1,218 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.SqlInputs;
+import io.concordcache.hibernate.mapping.SqlInputs.Call;
+import io.concordcache.hibernate.mapping.SqlInputs.Name;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.View;
+import io.concordcache.hibernate.sql.BuiltInNames;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** All that a text reads, through views, synonyms, functions and partitions. Does no I/O. */
+final class InputWalk {
+    /** The tables of one row, and MariaDB's sequences of numbers. */
+    private static final Pattern CONSTANT = Pattern.compile("dual|sysdummy1|seq_\\d+_to_\\d+(?:_step_\\d+)?");
+
+    private static final List<String> BUILT_IN_SCHEMAS = List.of("", "pg_catalog");
+
+    /**
+     * What is known of the database.
+     *
+     * @param unknownTables the mapped names that have not been found
+     * @param hasTenants whether each session may have its own search path
+     */
+    record Database(ReadCatalog catalog, CacheMapping mapping, Set<String> unknownTables, boolean hasTenants) {
+        /** Returns whether a mapped name has been found, which it may be in a part of the database that the catalog does not list. */
+        boolean isMappedTable(Name name) {
+            return mapping.table(name.name()).isPhysical()
+                    && !unknownTables.contains(name.name())
+                    && !name.isOfSystem();
+        }
+    }
+
+    /** Where a text stands. */
+    private enum Place {
+        STATEMENT,
+        VIEW,
+        /** In a function, which runs with the rights of its caller. */
+        FUNCTION
+    }
+
+    /**
+     * A text that is yet to be followed.
+     *
+     * @param home as in {@link ReadCatalog#find}
+     * @param declared the tables by which {@code @Synchronize} stands in for hidden definitions; null if there is none
+     */
+    private record Step(
+            SqlInputs inputs,
+            Place place,
+            @Nullable String home,
+            @Nullable Set<String> declared) {}
+
+    private final Database database;
+    private final Set<Step> seen = new HashSet<>();
+    private final Deque<Step> steps = new ArrayDeque<>();
+    private final Set<String> tables = new HashSet<>();
+    private final Set<String> indirect = new HashSet<>();
+    private final Set<String> sources = new HashSet<>();
+    private final Set<ReadCatalog.Relation> relations = new HashSet<>();
+    private final Set<ReadCatalog.Relation> relatives = new HashSet<>();
+    private @Nullable String unknown;
+    private boolean combinesRows;
+
+    InputWalk(SqlInputs inputs, Database database) {
+        this.database = database;
+        push(new Step(inputs, Place.STATEMENT, "", null));
+        while (!steps.isEmpty()) {
+            follow(steps.pop());
+        }
+    }
+
+    /** Returns the {@linkplain SqlNames normalized} names of the tables whose rows it reads. */
+    Set<String> tables() {
+        return tables;
+    }
+
+    /** Returns the names of the tables and views that it reaches without naming them. */
+    Set<String> indirect() {
+        return indirect;
+    }
+
+    /** Returns the {@linkplain SqlNames#qualified qualified names} of the relations that it reads with the session's rights. */
+    Set<String> sources() {
+        return sources;
+    }
+
+    /** Returns the tables and views that it reaches, as far as the catalog has them. */
+    Set<ReadCatalog.Relation> relations() {
+        return relations;
+    }
+
+    /** Returns the parents, children and partitions of its tables, through which their rows are also written. */
+    Set<ReadCatalog.Relation> relatives() {
+        return relatives;
+    }
+
+    /** Describes an input that no write to a table announces. Returns null if there is none. */
+    @Nullable
+    String unknown() {
+        return unknown;
+    }
+
+    /** Returns null unless the text names a view or synonym. */
+    @Nullable
+    View asView() {
+        Set<String> behind = new HashSet<>(indirect);
+        relatives.forEach(table -> behind.add(table.name()));
+        return relations.stream().anyMatch(ReadCatalog.Relation::isView)
+                ? new View(behind, combinesRows || tables.size() > 1)
+                : null;
+    }
+
+    private void push(Step step) {
+        if (seen.add(step)) {
+            steps.add(step);
+        }
+    }
+
+    /** Keeps the first in alphabetical order, so that all nodes name the same. */
+    private void addUnknown(String input) {
+        unknown = unknown == null || input.compareTo(unknown) < 0 ? input : unknown;
+    }
+
+    private void follow(Step step) {
+        if (step.inputs.unknown() != null) {
+            addUnknown(step.inputs.unknown());
+        }
+        combinesRows |= step.inputs.relations().size() > (step.place == Place.FUNCTION ? 0 : 1);
+        step.inputs.relations().forEach(name -> followName(name, step));
+        step.inputs.shadowed().stream()
+                .filter(name -> !find(name, step).isEmpty())
+                .forEach(name -> followName(name, step));
+        step.inputs.functions().forEach(this::followCall);
+    }
+
+    private List<ReadCatalog.Relation> find(Name name, Step step) {
+        return database.catalog.find(name, database.hasTenants ? null : step.home);
+    }
+
+    private void followName(Name name, Step step) {
+        List<ReadCatalog.Relation> found = find(name, step);
+        if (found.isEmpty() && CONSTANT.matcher(name.name()).matches()) {
+            return;
+        }
+        if (step.place != Place.VIEW) {
+            sources.add(name.qualified());
+        }
+        if (step.place != Place.STATEMENT) {
+            indirect.add(name.name());
+        }
+        Set<String> own = database.mapping.viewCandidates().declaredTablesOf(name.name());
+        Set<String> declared = own == null ? step.declared : own;
+        if (found.isEmpty() && database.isMappedTable(name)) {
+            tables.add(name.name());
+        } else if (found.isEmpty()) {
+            addHidden(declared, name.qualified() + ", which is not among the application's tables and views");
+        }
+        for (ReadCatalog.Relation relation : found) {
+            relations.add(relation);
+            SqlInputs definition = relation.definition();
+            if (definition != null) {
+                push(new Step(definition, Place.VIEW, relation.schema(), declared));
+            } else if (!relation.isView()) {
+                tables.add(relation.name());
+                addRelatives(relation, ReadCatalog.Relation::parents);
+                addRelatives(relation, ReadCatalog.Relation::children);
+            } else {
+                addHidden(declared, "the view " + name.qualified() + ", whose definition is hidden");
+            }
+        }
+    }
+
+    private void addHidden(@Nullable Set<String> declared, String input) {
+        if (declared == null) {
+            addUnknown(input);
+        } else {
+            tables.addAll(declared);
+            indirect.addAll(declared);
+        }
+    }
+
+    private void addRelatives(ReadCatalog.Relation table, Function<ReadCatalog.Relation, Set<Name>> direction) {
+        for (Name name : direction.apply(table)) {
+            for (ReadCatalog.Relation relative : database.catalog.find(name, null)) {
+                relatives.add(relative);
+                addRelatives(relative, direction);
+            }
+        }
+    }
+
+    /** The application may overload a built-in name, so both count. */
+    private void followCall(Call call) {
+        Name name = call.function();
+        Set<ReadCatalog.Function> found = database.catalog.functions().getOrDefault(name.name(), Set.of());
+        boolean isBuiltIn = BUILT_IN_SCHEMAS.contains(SqlNames.normalize(name.schema()));
+        boolean isImpureBuiltIn = isBuiltIn && BuiltInNames.contains(name.name());
+        if (!(isBuiltIn && BuiltInNames.isPure(name.name(), call.hasArguments()))
+                && (found.isEmpty() || isImpureBuiltIn)) {
+            addUnknown("the function " + name.name() + ", which may read more than its arguments");
+        }
+        for (ReadCatalog.Function function : found) {
+            SqlInputs body = function.body();
+            if (body == null) {
+                addUnknown("the function " + name.name() + ", whose source cannot be read");
+            } else {
+                push(new Step(body, Place.FUNCTION, function.home(), null));
+            }
+        }
+    }
+}
