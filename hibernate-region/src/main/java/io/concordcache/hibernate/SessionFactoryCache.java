@@ -23,6 +23,7 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.RewrittenTables;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.jdbc.FactorySubscriber;
 import io.concordcache.hibernate.jdbc.JdbcObserver;
@@ -44,6 +45,7 @@ import io.concordcache.hibernate.region.Suspensions;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.region.WriterGate;
 import io.concordcache.hibernate.registry.InstanceRegistry;
+import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.store.ClearCause;
@@ -106,6 +108,9 @@ final class SessionFactoryCache implements RegionContext {
     private final @Nullable HitVerifier verifier;
     private final @Nullable WriteBackCheck writeBackCheck;
     private final Suspensions suspensions = new Suspensions(System::nanoTime);
+    private final RewrittenTables rewrites = new RewrittenTables(
+            () -> SqlSyntax.of(sessionFactory().getJdbcServices().getDialect()),
+            role -> mapping().sourcesOf(role));
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
@@ -370,6 +375,11 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     @Override
+    public RewrittenTables rewrites() {
+        return rewrites;
+    }
+
+    @Override
     public FreshnessGate freshness() {
         return freshness;
     }
@@ -459,6 +469,7 @@ final class SessionFactoryCache implements RegionContext {
 
     private void observe(SharedSessionContractImplementor session) {
         Objects.requireNonNull(connections).observe(session);
+        rewrites.observe(session);
         ChangePoller poller = changePoller;
         if (poller != null) {
             poller.observe(session);

@@ -136,6 +136,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!storesValues()) {
             return tag.isAvailable() ? MissReason.BYPASSED_VISIBILITY : tag.missReason();
         }
+        if (!context().rewrites().allowHit(session, role)) {
+            return MissReason.BYPASSED_VISIBILITY;
+        }
         if (!region.isUsable()) {
             return MissReason.STORE_UNAVAILABLE;
         }
@@ -209,7 +212,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean storesValues() {
-        return tag.isAvailable() && context().database().visibility().isShared(role);
+        return tag.isAvailable()
+                && context().database().visibility().isShared(role)
+                && !context().rewrites().cover(role);
     }
 
     /** Locks the roles that a bulk statement on the role also changes, but that Hibernate does not report. */

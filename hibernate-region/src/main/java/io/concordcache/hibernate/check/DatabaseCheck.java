@@ -98,6 +98,7 @@ public final class DatabaseCheck implements AutoCloseable {
 
     /** Starts the thread, and waits a bounded time until hits are possible. */
     public void start() {
+        context.rewrites().setListener(this::onRewrite);
         thread.start();
         awaitResult();
     }
@@ -236,6 +237,14 @@ public final class DatabaseCheck implements AutoCloseable {
         }
     }
 
+    /** Precedes the first rewritten statement on a table. Earlier hits may have been wrong, and must not be written back. */
+    private void onRewrite() {
+        cache.onForeignChange();
+        if (isShared) {
+            demandWithPeers(Demand.REPORT_CHANGE, Demand.ANNOUNCE_REWRITE);
+        }
+    }
+
     /** Follows the application's own DDL, while that is still locked. Waits briefly for the new catalog. */
     public void afterSchemaChange() {
         demandWithPeers(Demand.REREAD, Demand.ANNOUNCE_SCHEMA);
@@ -335,6 +344,11 @@ public final class DatabaseCheck implements AutoCloseable {
                     if (watchesSwitches) {
                         probe.visibility().stopSharing();
                     }
+                }
+
+                @Override
+                public void onRewrite(Set<String> tables) {
+                    context.rewrites().addAll(tables);
                 }
             });
         }
@@ -455,7 +469,11 @@ public final class DatabaseCheck implements AutoCloseable {
                 Objects.requireNonNull(known).digest(),
                 hasSwitched.get(),
                 cache.regions().stream().map(BaseRegion::cacheName).collect(Collectors.toSet()),
+                context.rewrites().own(),
                 signal);
+        if (round.contains(Demand.ANNOUNCE_REWRITE)) {
+            others.announce(Signal.REWRITE);
+        }
         if (round.contains(Demand.ANNOUNCE_SWITCH)) {
             others.announce(Signal.SWITCH);
         }

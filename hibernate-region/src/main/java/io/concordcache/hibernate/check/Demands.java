@@ -25,7 +25,8 @@ final class Demands {
         /** Tell the other instances that no write of the application has caused the clear. */
         REPORT_CHANGE,
         ANNOUNCE_SCHEMA,
-        ANNOUNCE_SWITCH
+        ANNOUNCE_SWITCH,
+        ANNOUNCE_REWRITE
     }
 
     private final Set<Demand> open = EnumSet.of(Demand.JOIN);

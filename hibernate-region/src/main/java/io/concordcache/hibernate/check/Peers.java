@@ -38,6 +38,8 @@ final class Peers implements AutoCloseable {
         void onSchemaChange(long version);
 
         void onSwitch();
+
+        void onRewrite(Set<String> tables);
     }
 
     private final StoreConnection store;
@@ -77,7 +79,12 @@ final class Peers implements AutoCloseable {
         if (running.stream().anyMatch(Presence::hasSwitched)) {
             listener.onSwitch();
         }
+        learnRewrites(running);
         return running;
+    }
+
+    private void learnRewrites(List<Presence> others) {
+        others.forEach(each -> listener.onRewrite(each.rewritten()));
     }
 
     /** Waits a bounded time until the other instances have acted on a signal. After a failure, {@link #maintain} sends it. */
@@ -117,11 +124,11 @@ final class Peers implements AutoCloseable {
         Outcome outcome = open.raise(signal);
         unsent.remove(signal);
         boolean hidesAnother = outcome.existed() && outcome.beforeVersion() != seen.getOrDefault(signal, 0L);
-        seen.put(signal, outcome.afterVersion());
         if (hidesAnother) {
-            receive(signal, outcome.afterVersion());
+            receive(open, signal, outcome.afterVersion());
             renew(open);
         }
+        seen.put(signal, outcome.afterVersion());
         return outcome.afterVersion();
     }
 
@@ -130,10 +137,10 @@ final class Peers implements AutoCloseable {
      *
      * @param schemaVersion the latest that {@link Listener#onSchemaChange} had received when the catalog was read
      */
-    void publish(String digest, boolean hasSwitched, Set<String> regions, long schemaVersion) {
+    void publish(String digest, boolean hasSwitched, Set<String> regions, Set<String> rewritten, long schemaVersion) {
         synchronized (lock) {
             handled.put(Signal.SCHEMA, schemaVersion);
-            Presence next = new Presence(Map.copyOf(handled), digest, hasSwitched, regions);
+            Presence next = new Presence(Map.copyOf(handled), digest, hasSwitched, regions, rewritten);
             Roster open = roster;
             boolean isNew = !next.equals(state);
             state = next;
@@ -167,10 +174,10 @@ final class Peers implements AutoCloseable {
                     seen.putAll(opened.signals());
                     hasOpened = true;
                 }
+                renew(opened); // first, because a signal may refer to it
                 for (Signal signal : List.copyOf(unsent)) {
                     var _ = raise(opened, signal);
                 }
-                renew(opened);
                 dueNanos = System.nanoTime() + RENEWAL_NANOS;
             } catch (StoreException e) {
                 onFailure(e);
@@ -199,21 +206,24 @@ final class Peers implements AutoCloseable {
     private boolean receiveAll(Roster open) {
         boolean hasNews = false;
         for (Map.Entry<Signal, Long> each : open.signals().entrySet()) {
-            if (!each.getValue().equals(seen.put(each.getKey(), each.getValue()))) {
-                receive(each.getKey(), each.getValue());
+            if (!each.getValue().equals(seen.get(each.getKey()))) {
+                receive(open, each.getKey(), each.getValue());
+                seen.put(each.getKey(), each.getValue());
                 hasNews = true;
             }
         }
         return hasNews;
     }
 
-    private void receive(Signal signal, long version) {
+    private void receive(Roster open, Signal signal, long version) {
         if (signal == Signal.SCHEMA) {
             listener.onSchemaChange(version);
             return;
         }
         if (signal == Signal.SWITCH) {
             listener.onSwitch();
+        } else if (signal == Signal.REWRITE) {
+            learnRewrites(open.presences());
         }
         handled.put(signal, version);
     }
@@ -221,7 +231,7 @@ final class Peers implements AutoCloseable {
     private void renew(Roster open) {
         Presence last = state;
         if (last != null && !isClosed) {
-            Presence next = new Presence(Map.copyOf(handled), last.digest(), last.hasSwitched(), last.regions());
+            Presence next = last.withHandled(handled);
             state = next;
             open.renew(next);
         }

@@ -21,9 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param digest that of the fingerprint to which its regions correspond
  * @param hasSwitched whether one of its own connections has switched to a tenant
  * @param regions the names of the caches that it clears if the database changes
+ * @param rewritten the tables on which a statement inspector has rewritten its own statements
  */
-record Presence(Map<Signal, Long> handled, String digest, boolean hasSwitched, Set<String> regions) {
+record Presence(
+        Map<Signal, Long> handled, String digest, boolean hasSwitched, Set<String> regions, Set<String> rewritten) {
     private static final int FORMAT = 1;
+
+    Presence withHandled(Map<Signal, Long> versions) {
+        return new Presence(Map.copyOf(versions), digest, hasSwitched, regions, rewritten);
+    }
 
     boolean hasHandled(Signal signal, long version) {
         return handled.getOrDefault(signal, 0L) >= version;
@@ -43,14 +49,27 @@ record Presence(Map<Signal, Long> handled, String digest, boolean hasSwitched, S
             }
             out.writeUTF(digest);
             out.writeBoolean(hasSwitched);
-            out.writeInt(regions.size());
-            for (String region : new TreeSet<>(regions)) {
-                out.writeUTF(region);
-            }
+            writeNames(out, regions);
+            writeNames(out, rewritten);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return Bytes.wrap(bytes.toByteArray());
+    }
+
+    private static void writeNames(DataOutputStream out, Set<String> names) throws IOException {
+        out.writeInt(names.size());
+        for (String name : new TreeSet<>(names)) {
+            out.writeUTF(name);
+        }
+    }
+
+    private static Set<String> readNames(DataInputStream in) throws IOException {
+        Set<String> names = new HashSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            names.add(in.readUTF());
+        }
+        return names;
     }
 
     /** Returns null for another format. A later release may append fields. */
@@ -65,11 +84,7 @@ record Presence(Map<Signal, Long> handled, String digest, boolean hasSwitched, S
             }
             String digest = in.readUTF();
             boolean hasSwitched = in.readBoolean();
-            Set<String> regions = new HashSet<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                regions.add(in.readUTF());
-            }
-            return new Presence(handled, digest, hasSwitched, regions);
+            return new Presence(handled, digest, hasSwitched, readNames(in), readNames(in));
         } catch (IOException _) {
             return null;
         }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,6 +144,16 @@ final class Roster implements AutoCloseable {
             }
         });
         return found;
+    }
+
+    /** Returns what the other instances have published. */
+    List<Presence> presences() {
+        List<Bytes> instances = others();
+        return instances.isEmpty()
+                ? List.of()
+                : store.getAll(cacheId, instances, ReadLevel.LINEARIZABLE).stream()
+                        .flatMap(entry -> Stream.ofNullable(entry == null ? null : Presence.decode(entry.value())))
+                        .toList();
     }
 
     /**

@@ -7,5 +7,7 @@ enum Signal {
     /** It has changed the schema. */
     SCHEMA,
     /** One of its connections has switched to a tenant. */
-    SWITCH
+    SWITCH,
+    /** A statement inspector has rewritten its statements on further tables. */
+    REWRITE
 }

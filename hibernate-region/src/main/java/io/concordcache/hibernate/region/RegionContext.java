@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.RewrittenTables;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -55,6 +56,8 @@ public interface RegionContext {
     WriteBackGuard writeBackGuard();
 
     Suspensions suspensions();
+
+    RewrittenTables rewrites();
 
     /** Returns whether all hits are verified. */
     default boolean isTrial() {

@@ -47,8 +47,13 @@ abstract class LibraryFixture {
     /** Null unless the store is a client. */
     private LocalCluster servers;
 
-    /** Returns null for H2. */
+    /** Returns null for an embedded one. */
     abstract Database database();
+
+    /** H2's own query cache misses changes behind a view of a view. */
+    String embeddedUrl() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;QUERY_CACHE_SIZE=0";
+    }
 
     boolean isClient() {
         return false;
@@ -65,8 +70,7 @@ abstract class LibraryFixture {
     @BeforeAll
     void createTables() throws IOException, InterruptedException {
         if (database() == null) {
-            // H2's own query cache misses changes behind a view of a view.
-            url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;QUERY_CACHE_SIZE=0";
+            url = embeddedUrl();
             adminUrl = url;
         } else {
             DatabaseServer server = SharedServers.take(database());

@@ -216,7 +216,8 @@ final class ConnectionUserFinder implements SessionEventListener {
     @Override
     public void jdbcPrepareStatementStart() {
         next = Next.STATEMENT;
-        StatementAuthor.set(session.getFactory());
+        // Hibernate's locks do not cover what a rewritten statement changes.
+        StatementAuthor.set(InspectorObserver.hasRewritten(session) ? null : session.getFactory());
     }
 
     @Override

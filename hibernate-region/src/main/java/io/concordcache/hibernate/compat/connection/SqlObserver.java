@@ -28,6 +28,10 @@ public final class SqlObserver implements StatementInspector {
                 new SqlObserver(context.getStatementInspector(), listener));
     }
 
+    static StatementInspector unwrap(StatementInspector inspector) {
+        return inspector instanceof SqlObserver observer ? observer.inspector : inspector;
+    }
+
     @Override
     public String inspect(String sql) {
         String inspected = Objects.requireNonNullElse(inspector.inspect(sql), sql);
