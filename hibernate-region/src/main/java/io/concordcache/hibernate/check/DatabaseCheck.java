@@ -7,6 +7,7 @@ import io.concordcache.hibernate.database.Baseline;
 import io.concordcache.hibernate.database.ConnectionDefaults;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.Fingerprint;
 import io.concordcache.hibernate.database.FingerprintReader;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -71,6 +72,7 @@ public final class DatabaseCheck implements AutoCloseable {
     /** Counts the times that the catalog has been found outdated or has been read again. */
     private final AtomicLong catalogVersion = new AtomicLong();
 
+    private volatile @Nullable SwitchingRoutines routines;
     private volatile @Nullable Peers peers;
     private volatile boolean isClosed;
 
@@ -194,6 +196,9 @@ public final class DatabaseCheck implements AutoCloseable {
                         () -> List.of(sql, Map.copyOf(copies)),
                         defaults -> SwitchStatements.switches(sql, syntax, copied, defaults));
             }
+            if (watchesSwitches && callsSwitchingRoutine(sql)) {
+                before(() -> sql, _ -> true);
+            }
         }
 
         @Override
@@ -226,6 +231,16 @@ public final class DatabaseCheck implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private boolean callsSwitchingRoutine(String sql) {
+        DatabaseSchema schema = probe.schema();
+        SwitchingRoutines known = routines;
+        if (schema != null && (known == null || !known.areOf(schema)) && probe.baseline() instanceof Baseline pool) {
+            known = new SwitchingRoutines(schema, pool.defaults());
+            routines = known;
+        }
+        return known != null && known.areCalledBy(sql);
     }
 
     private void switchIf(boolean switches) {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the statements that switch a connection to another database, schema, search path or role. */
+/** Finds the statements that switch a connection to another database, schema, search path, role or time zone. */
 final class SwitchStatements {
     private static final List<String> FIRST_WORDS = List.of("set", "use", "alter");
 
@@ -20,11 +20,18 @@ final class SwitchStatements {
     /** Texts that cannot switch, by their hash codes. A race only repeats a scan. */
     private static final @Nullable String[] HARMLESS = new String[256];
 
-    private static final List<String> MODIFIERS = List.of("session", "local", "current");
+    private static final List<String> MODIFIERS = List.of("session", "local", "current", "time");
     private static final List<String> PATHS = List.of("search_path", "schema_search_path");
     private static final List<String> SCHEMAS = List.of("schema", "current_schema");
     private static final List<String> ROLES = List.of("role", "authorization", "session_authorization");
-    private static final List<String> RESETS = List.of("default", "none");
+    private static final List<String> RESETS = List.of("default", "none", "local");
+    private static final List<String> ZONES = List.of("zone", "timezone", "time_zone");
+
+    /** The word {@code set} after one of these begins a clause, and not a statement. */
+    private static final List<String> WITH_SET_CLAUSE = List.of("update", "alter");
+
+    /** Enough for a setting with several values. A longer one counts as another value. */
+    private static final int MAX_SWITCH_TOKENS = 32;
 
     private SwitchStatements() {}
 
@@ -78,6 +85,28 @@ final class SwitchStatements {
                 .stream()
                         .anyMatch(script -> callsSetConfig(script, parameters, defaults)
                                 || script.statements().stream().anyMatch(each -> switches(each, defaults)));
+    }
+
+    /** Returns whether the source of a routine may switch, also by dynamic SQL. */
+    static boolean switchesInRoutine(String source, ConnectionDefaults defaults) {
+        for (SqlTokens code : SqlText.guess(source).statements()) {
+            boolean hasSetClause = false;
+            for (int i = 0; i < code.size(); i++) {
+                hasSetClause |= code.isAny(i, WITH_SET_CLAUSE);
+                SqlTokens start = code.slice(i, i + MAX_SWITCH_TOKENS);
+                if (code.is(i, "set") && !hasSetClause && switches(start, defaults)) {
+                    return true;
+                }
+                int setting = start.is(2, '\'') ? 3 : 2;
+                if (code.isName(i)
+                        && code.name(i).equalsIgnoreCase("set_config")
+                        && start.isName(setting)
+                        && isOther(start.name(setting), List.of("?"), defaults)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean switches(SqlTokens statement, ConnectionDefaults defaults) {
@@ -147,6 +176,7 @@ final class SwitchStatements {
         return (PATHS.contains(name) && defaults.isOtherPath(values))
                 || (SCHEMAS.contains(name) && defaults.isOtherSchema(values.getFirst()))
                 || (ROLES.contains(name) && defaults.isOtherRole(values.getFirst()))
+                || (ZONES.contains(name) && defaults.isOtherZone(values.getFirst()))
                 || (name.equals("catalog") && defaults.isOtherCatalog(values.getFirst()));
     }
 }

@@ -3,9 +3,11 @@ package io.concordcache.hibernate.database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public record ConnectionDefaults(
     /** Differs from every name. */
     public static final ConnectionDefaults UNKNOWN = new ConnectionDefaults("", "", List.of(""), "");
 
+    private static final Pattern UTC = Pattern.compile("(?i)(?:Etc/)?(?:UTC|GMT)|\\+00:00");
     private static final Set<String> IMPLICIT_SCHEMAS = Set.of("pg_catalog", "pg_temp");
 
     static ConnectionDefaults of(Connection connection, @Nullable FingerprintReader kind, @Nullable SearchPath path)
@@ -59,6 +62,13 @@ public record ConnectionDefaults(
 
     public boolean isOtherRole(String name) {
         return role != null && !name.equalsIgnoreCase(role);
+    }
+
+    /** Most drivers give a connection the zone of the JVM. */
+    public boolean isOtherZone(String name) {
+        String own = ZoneId.systemDefault().getId();
+        return !name.equalsIgnoreCase(own)
+                && !(UTC.matcher(name).matches() && UTC.matcher(own).matches());
     }
 
     /** Migration tools restore the path that they have found, or put the default schema in front of it. */

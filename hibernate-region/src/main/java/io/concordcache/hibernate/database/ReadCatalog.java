@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlInputs.Name;
 import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,8 +40,17 @@ public record ReadCatalog(
      *
      * @param home the schema in which its unqualified names may be found besides the path; null for any
      * @param body null if its source is hidden, or is not SQL
+     * @param source empty in that case
      */
-    record Function(@Nullable String home, @Nullable SqlInputs body) {}
+    record Function(@Nullable String home, @Nullable SqlInputs body, String source) {}
+
+    /** Returns the readable sources of the routines with each name, joined by semicolons. */
+    public Map<String, String> sources() {
+        Map<String, String> sources = new HashMap<>();
+        functions.forEach((name, all) ->
+                all.forEach(each -> sources.merge(name, each.source(), (one, other) -> one + "\n;" + other)));
+        return sources;
+    }
 
     /**
      * Returns the relations that a name may mean. An unqualified name means the first on the path, or one in the home schema. If there is none, it may mean any.

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,7 +65,8 @@ final class ReadCatalogBuilder {
         }
         functions
                 .computeIfAbsent(SqlNames.normalize(name), _ -> new HashSet<>())
-                .add(new ReadCatalog.Function(home == null ? null : SqlNames.normalize(home), body));
+                .add(new ReadCatalog.Function(
+                        home == null ? null : SqlNames.normalize(home), body, Objects.toString(source, "")));
     }
 
     /** Returns the qualifiers, as they are written, of the relations and functions that the definitions so far name. */

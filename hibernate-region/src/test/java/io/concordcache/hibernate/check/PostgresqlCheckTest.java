@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
+import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,39 @@ class PostgresqlCheckTest extends ServerCheckContract {
                 "create table other.Account (id bigint primary key, balance int)",
                 "insert into other.Account values (1, 7)");
         return "select set_config('search_path', 'other', true)";
+    }
+
+    @Test
+    void aSwitchInsideARoutinePrecedesTheTenantsFirstRead() {
+        createTenant();
+        elsewhere(
+                "create function enter(t text) returns void language plpgsql as $$ begin perform set_config('search_path', t, true); end $$",
+                "create function log_in(t text) returns void language sql as 'select enter(t)'",
+                "create function promote(r text) returns void language plpgsql as 'begin update Branch set id = 1 where r = ''role''; end'");
+        SessionFactory instance = start();
+        execute(instance, "select promote('x')");
+        awaitHits(instance, 100);
+
+        instance.inTransaction(session -> {
+            execute(session, "select log_in('other')");
+            assertThat(balances(session)).containsOnly(7);
+        });
+    }
+
+    @Test
+    void aUserGetsTheTimesOfTheirOwnZone() {
+        SessionFactory instance = start();
+        awaitHits(instance, 100);
+
+        for (int offset : List.of(5, 5, 7)) {
+            Object hour = instance.fromTransaction(session -> {
+                execute(session, "set local time zone " + offset);
+                return session.createNativeQuery("select cast(extract(hour from to_timestamp(0)) as int)", Object.class)
+                        .setCacheable(true)
+                        .getSingleResult();
+            });
+            assertThat(hour).isEqualTo(offset);
+        }
     }
 
     /** The postmaster survives the death of a backend, and recovers without the commits that were not flushed. */
