@@ -27,6 +27,7 @@ final class LoggedDatabase implements ShopDatabase {
     private LoggedDatabase(String url, InputStream log) {
         this.log = log;
         pool.setJdbcUrl(url);
+        pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // the level whose guarantees Ehcache keeps too
     }
 
     static OrdinaryComparison measure(Database database, Path directory) throws IOException {

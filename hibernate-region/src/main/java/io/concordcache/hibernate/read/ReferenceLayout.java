@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.hibernate.engine.FetchStyle;
 import org.hibernate.engine.FetchTiming;
 import org.hibernate.metamodel.mapping.AttributeMapping;
+import org.hibernate.metamodel.mapping.DiscriminatedAssociationModelPart;
 import org.hibernate.metamodel.mapping.EmbeddableValuedModelPart;
 import org.hibernate.metamodel.mapping.EntityValuedModelPart;
 import org.hibernate.metamodel.mapping.ManagedMappingType;
@@ -32,6 +33,10 @@ public final class ReferenceLayout {
         final boolean isEager;
 
         final boolean isEagerWithoutJoin;
+
+        /** Whether Hibernate loads it with its owner in any way. */
+        final boolean isImmediate;
+
         final @Nullable EntityPersister entity;
         final @Nullable CollectionPersister collection;
 
@@ -55,6 +60,15 @@ public final class ReferenceLayout {
                     ? style != null && style != FetchStyle.SELECT
                     : ModelInternals.isEntityInCollection(mapping);
             isEagerWithoutJoin = style != null && style != FetchStyle.JOIN;
+            isImmediate = isEager
+                    || (style != null
+                            && (entity != null
+                                    || collection != null
+                                    || mapping instanceof DiscriminatedAssociationModelPart));
+        }
+
+        private boolean hasImmediate() {
+            return isImmediate || attributes.stream().anyMatch(Part::hasImmediate);
         }
 
         private boolean hasEager() {
@@ -67,6 +81,7 @@ public final class ReferenceLayout {
 
     private final Map<String, List<Part>> attributesBySubclass = new HashMap<>();
     private final boolean hasEager;
+    private final boolean hasImmediate;
 
     public ReferenceLayout(Role role, MappingMetamodelImplementor model) {
         if (role.kind() == Role.Kind.ENTITY) {
@@ -85,9 +100,11 @@ public final class ReferenceLayout {
             }
             parts.add(new Part(mapping.getElementDescriptor()));
         }
-        hasEager = Stream.concat(
+        List<Part> all = Stream.concat(
                         parts.stream(), attributesBySubclass.values().stream().flatMap(List::stream))
-                .anyMatch(Part::hasEager);
+                .toList();
+        hasEager = all.stream().anyMatch(Part::hasEager);
+        hasImmediate = all.stream().anyMatch(Part::hasImmediate);
     }
 
     private static List<Part> partsOf(ManagedMappingType type) {
@@ -97,6 +114,11 @@ public final class ReferenceLayout {
     }
 
     /** Returns whether a hit can make Hibernate load other entities or collections. */
+    public boolean hasImmediate() {
+        return hasImmediate;
+    }
+
+    /** Returns whether a miss would join or batch any of those. */
     boolean hasEager() {
         return hasEager;
     }

@@ -5,7 +5,10 @@ import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Command;
@@ -71,15 +74,29 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         return SessionInternals.readsHistory(session) ? MissReason.BYPASSED_SESSION : null;
     }
 
-    private boolean isolationAllowsHit(SharedSessionContractImplementor session) {
-        TransactionSync transaction = TransactionSync.of(session);
-        return transaction.view().allowsHits()
-                && !(context()
-                                .database()
-                                .snapshotIsolation()
-                                .protects(TimestampsRegionImpl.tablesOf(
-                                        transaction.reads().query()))
-                        && transaction.view().mayMissConflicts());
+    /** Fixes the snapshot as the query would, if the transaction needs one. Returns why the result must not be served, or null. */
+    private @Nullable MissReason fixSnapshot(
+            Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
+        ReadView view = TransactionSync.of(session).view();
+        if (!view.lacksSnapshot()) {
+            return null;
+        }
+        // Hibernate repeats this check, which must follow the snapshot.
+        if (!isUpToDate(result, query, session)) {
+            return query.staleReason();
+        }
+        List<String> tables = TimestampsRegionImpl.tablesOf(query).stream()
+                .filter(this::isBaseTable)
+                .toList();
+        return view.fixSnapshot(tables) ? null : MissReason.BYPASSED_ISOLATION;
+    }
+
+    private boolean isBaseTable(String space) {
+        DatabaseSchema schema = context().database().schema();
+        String name = SqlNames.normalize(space);
+        return schema != null
+                && schema.traits().containsKey(name)
+                && schema.views().keySet().stream().map(SqlNames::normalize).noneMatch(name::equals);
     }
 
     /** Hibernate's key is ignored, because queries with different rows can share it. The session must not bypass the region. */
@@ -91,7 +108,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
         MissReason bypass = bypassReason(session);
-        if (bypass != null || !isolationAllowsHit(session)) {
+        ReadView view = TransactionSync.of(session).view();
+        if (bypass != null || !(view.lacksSnapshot() || view.allowsHits())) {
             lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }
@@ -119,6 +137,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 && context().writeBackGuard() instanceof WriteBackGuard guard
                 && !guard.allowsResult(session, result)) {
             lookups.miss(MissReason.BYPASSED_UNSAFE_HIT);
+            return null;
+        }
+        if (!(result instanceof MissReason)
+                && query != null
+                && fixSnapshot(result, query, session) instanceof MissReason reason) {
+            lookups.miss(reason);
             return null;
         }
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {

@@ -67,6 +67,11 @@ final class SelectPolicy {
                 || (row != null && session.getFactory().getMappingMetamodel().isEntityClass(row.getClass()));
     }
 
+    /** Returns whether Hibernate has generated a select that takes no lock. */
+    static boolean isPlainQuery(JdbcOperationQuery select, SharedSessionContractImplementor session) {
+        return GeneratedSelect.isGenerated(select) && requestsNoLock(select, session);
+    }
+
     private static boolean requestsNoLock(JdbcOperationQuery select, SharedSessionContractImplementor session) {
         String sql = select.getSqlString();
         return GeneratedSelect.isGenerated(select)
@@ -103,7 +108,7 @@ final class SelectPolicy {
     static boolean allowsCatalog(
             DatabaseProbe database, SharedSessionContractImplementor session, @Nullable JdbcOperationQuery next) {
         if (database.mvcc() == MvccDatabase.MYSQL) {
-            return (next != null && GeneratedSelect.isGenerated(next) && requestsNoLock(next, session))
+            return (next != null && isPlainQuery(next, session))
                     || (isDml(next, session) && isInvisible(database, session));
         }
         if (database.mvcc() == null) { // on SQLite, a write that follows a read cannot wait for its lock

@@ -270,6 +270,9 @@ public final class StatementInvalidator implements StatementListener {
                         parameters,
                         execution.getQueryOptions().getLimit());
         transaction.connection().setQueryDue(true);
+        if (transaction.view().awaitsProofOfSnapshot() && SelectPolicy.isPlainQuery(query, execution.getSession())) {
+            transaction.view().onPlainQuery();
+        }
         return () -> {
             endOrigin.run();
             endReads.run();
@@ -294,9 +297,7 @@ public final class StatementInvalidator implements StatementListener {
         if (!transaction.view().hasReadPlainly() && SelectPolicy.isPlainRead(statement, execution, result)) {
             transaction.view().onPlainRead();
         }
-        if (transaction.view().mayHaveJustFixedSnapshot()
-                && context.database().snapshotIsolation().isOn()
-                && SelectPolicy.fixesSnapshot(statement, execution, result)) {
+        if (transaction.view().mayHaveJustFixedSnapshot() && SelectPolicy.fixesSnapshot(statement, execution, result)) {
             transaction.view().onSnapshotFixed();
         }
     }

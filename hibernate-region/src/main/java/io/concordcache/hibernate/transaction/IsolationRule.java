@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import java.sql.Connection;
 import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.H2Dialect;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 
@@ -11,11 +12,9 @@ enum IsolationRule {
     DIRTY_READS,
     /** Each statement sees the latest commits, as a hit does. */
     LATEST_COMMIT,
-    /** No hit is newer than the transaction. */
+    /** No hit is newer than the transaction, and there is none before a query has fixed the snapshot. */
     SNAPSHOT,
-    /** The same, and there is none before a query has fixed the snapshot. */
-    STRICT_SNAPSHOT,
-    /** The database must see each read, to detect or prevent conflicts. */
+    /** The database must see each read, to detect conflicts, to lock its rows, or to fix the snapshot of its table. */
     SERIALIZABLE;
 
     /** @param level a constant of {@link Connection}, or a driver's own for snapshot isolation */
@@ -24,9 +23,16 @@ enum IsolationRule {
             case Connection.TRANSACTION_READ_UNCOMMITTED ->
                 dialect instanceof PostgreSQLDialect ? LATEST_COMMIT : DIRTY_READS;
             case Connection.TRANSACTION_NONE, Connection.TRANSACTION_READ_COMMITTED -> LATEST_COMMIT;
+            case Connection.TRANSACTION_REPEATABLE_READ ->
+                dialect instanceof PostgreSQLDialect || dialect instanceof MySQLDialect ? SNAPSHOT : SERIALIZABLE;
             case Connection.TRANSACTION_SERIALIZABLE -> SERIALIZABLE;
-            default -> dialect instanceof MySQLDialect ? SNAPSHOT : STRICT_SNAPSHOT;
+            default -> SNAPSHOT;
         };
+    }
+
+    /** Returns false if only a query that reads a table without locking it fixes the snapshot. */
+    static boolean anyQueryFixesSnapshot(Dialect dialect) {
+        return dialect instanceof PostgreSQLDialect || dialect instanceof H2Dialect;
     }
 
     boolean hasSnapshot() {

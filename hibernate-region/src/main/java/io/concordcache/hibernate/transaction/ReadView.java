@@ -13,6 +13,10 @@ import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ServerRole;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -54,19 +58,18 @@ public final class ReadView {
     private boolean hasQueried;
     private boolean hasReadPlainly;
 
-    /** Whether the current query has reached the database, and whether a query is known to have fixed the snapshot. */
-    private boolean hasSentQuery;
-
     private boolean hasFixedSnapshot;
     private boolean isInQuery;
 
-    /** While a query runs, Hibernate replaces the session's setting by the query's. */
-    private boolean wasReadOnlyBeforeQuery;
+    /** Whether the current query has reached the database. */
+    private boolean hasSentQuery;
+
+    /** Whether each entity in the current query's rows proves that it has fixed the snapshot. */
+    private boolean isQueryPlain;
 
     private boolean hasWarned;
     private @Nullable Connection examined;
     private ServerRole server = ServerRole.PRIMARY;
-    private FlushedKeys.@Nullable Writer flushed;
     private boolean hasReadUncommitted;
 
     /** Set while the connection is in a transaction that Hibernate has not begun, because auto-commit is off. */
@@ -79,22 +82,8 @@ public final class ReadView {
         isolation = new SessionIsolation(session, database);
     }
 
-    /** Tells this node's other transactions of a change, on the databases where hits precede the snapshot. */
-    void onFlush(LockTarget key) {
-        if (session.getJdbcServices().getDialect() instanceof MySQLDialect) {
-            if (flushed == null) {
-                flushed = database.flushedKeys().newWriter();
-            }
-            flushed.add(key);
-        }
-    }
-
     void afterCompletion() {
         isolation.afterCompletion();
-        if (flushed != null) {
-            flushed.close();
-            flushed = null;
-        }
     }
 
     SessionIsolation isolation() {
@@ -239,6 +228,7 @@ public final class ReadView {
     void beforeQuery(Connection connection) {
         hasQueried = true;
         hasSentQuery = true;
+        hasFixedSnapshot |= anyQueryFixesSnapshot();
         examine(connection);
         hasReadUncommitted |= isolation.readsUncommitted();
         if (hasReadUncommitted) {
@@ -253,7 +243,7 @@ public final class ReadView {
         }
     }
 
-    /** Releases the connection if Hibernate does so after each statement, because no query has followed {@link #examineServer}. */
+    /** Releases the connection if Hibernate does so after each statement, because no query has followed its use by Concord. */
     public void afterOmittedQuery() {
         session.getJdbcCoordinator().getLogicalConnection().afterStatement();
     }
@@ -329,10 +319,11 @@ public final class ReadView {
     public boolean allowsHits() {
         IsolationRule rule = rule();
         if (rule == IsolationRule.SERIALIZABLE) {
-            warnOfNoHits("SERIALIZABLE transactions read mutable data from the database, which must see their reads");
+            warnOfNoHits(
+                    "SERIALIZABLE transactions read mutable data from the database, which must see their reads. So do those at REPEATABLE READ, except on PostgreSQL, MySQL and MariaDB");
             return false;
         }
-        if (rule == IsolationRule.STRICT_SNAPSHOT && !hasQueried) {
+        if (lacksSnapshot() && !endsAfterFirstFind()) {
             database.warnOnce()
                     .accept("At REPEATABLE READ, a transaction's first read goes to the database, to fix its snapshot"
                             + REMEDY);
@@ -341,21 +332,67 @@ public final class ReadView {
         return rule != IsolationRule.DIRTY_READS;
     }
 
-    /** Returns whether the transaction may write, and MariaDB would not notice a concurrent change of what it reads from the cache now. */
-    public boolean mayMissConflicts() {
-        return !hasFixedSnapshot
-                && session.isTransactionInProgress()
-                && rule() == IsolationRule.SNAPSHOT
-                && !(isInQuery ? wasReadOnlyBeforeQuery : session.isDefaultReadOnly())
-                && !database.spring().isReadOnly();
+    /** Precedes a lookup, and returns whether all that prevents a hit is that no query is known to have fixed the snapshot. */
+    public boolean lacksSnapshot() {
+        // Hibernate looks into the cache during a query that it has sent only for a row that refers to an entity.
+        hasFixedSnapshot |= isInQuery && hasSentQuery && isQueryPlain;
+        return !hasFixedSnapshot && rule() == IsolationRule.SNAPSHOT;
+    }
+
+    /** Returns whether the transaction is known to end after its first load by id, so that no other read needs its snapshot. */
+    public boolean endsAfterFirstFind() {
+        return lacksSnapshot() && database.spring().isSingleFind();
+    }
+
+    /**
+     * Fixes the snapshot with a trivial select, in place of a query whose result is cached. Returns whether that has succeeded.
+     *
+     * @param tables those of the query that are no views, as its SQL names them
+     */
+    public boolean fixSnapshot(List<String> tables) {
+        boolean needsTable = !anyQueryFixesSnapshot();
+        if (needsTable && (tables.isEmpty() || !(session.getJdbcServices().getDialect() instanceof MySQLDialect))) {
+            return false;
+        }
+        String columns = needsTable
+                ? tables.stream()
+                        .map(table -> "(select 1 from " + table + " limit 1)")
+                        .collect(Collectors.joining(", "))
+                : "1";
+        beforeStatement();
+        hasQueried = true;
+        try (Statement statement =
+                ConnectionObserver.connectionForOwnSql(session).createStatement()) {
+            statement.executeQuery("select " + columns).close();
+            hasFixedSnapshot = true;
+        } catch (SQLException _) {
+            return false; // the query runs instead, and reports the failure if it has the same cause
+        } finally {
+            afterOmittedQuery();
+        }
+        return true;
+    }
+
+    private boolean anyQueryFixesSnapshot() {
+        return IsolationRule.anyQueryFixesSnapshot(session.getJdbcServices().getDialect());
     }
 
     void setQueryDue(boolean isDue) {
         if (isDue) {
             hasSentQuery = false;
-            wasReadOnlyBeforeQuery = isInQuery ? wasReadOnlyBeforeQuery : session.isDefaultReadOnly();
+            isQueryPlain = false;
         }
         isInQuery = isDue;
+    }
+
+    /** Returns whether it matters if the query that is due fixes the snapshot. */
+    public boolean awaitsProofOfSnapshot() {
+        return !hasFixedSnapshot && !anyQueryFixesSnapshot();
+    }
+
+    /** Notes that Hibernate has generated the query that is due, and that it takes no lock. */
+    public void onPlainQuery() {
+        isQueryPlain = true;
     }
 
     boolean isQueryDue() {
@@ -416,12 +453,14 @@ public final class ReadView {
         return hasReadPlainly ? SelectEffect.USES_SNAPSHOT : SelectEffect.FIXES_SNAPSHOT;
     }
 
-    /**
-     * Returns true if the snapshot should be fixed by reading a key, because another transaction of this node is about to commit its change.
-     * That would fall between a hit and the snapshot.
-     */
+    /** Returns whether MariaDB would not notice a concurrent change of what the transaction reads from the cache now. */
+    public boolean mayMissConflicts() {
+        return lacksSnapshot() && !endsAfterFirstFind();
+    }
+
+    /** Returns whether a key that this node is about to change would be read before the snapshot. */
     public boolean isAboutToChange(RoleHandle role, Bytes key) {
-        return !hasQueried && database.flushedKeys().covers(role, key) && rule() == IsolationRule.SNAPSHOT;
+        return database.flushedKeys().covers(role, key) && lacksSnapshot();
     }
 
     /** Returns whether the database would show the state of a current entry that has this version. */

@@ -97,7 +97,7 @@ final class SessionIsolation {
     }
 
     private IsolationRule ruleOf(@Nullable Integer level) {
-        return level == null ? IsolationRule.SNAPSHOT : IsolationRule.of(level, dialect());
+        return IsolationRule.of(Objects.requireNonNullElse(level, Connection.TRANSACTION_REPEATABLE_READ), dialect());
     }
 
     private @Nullable Integer level() {

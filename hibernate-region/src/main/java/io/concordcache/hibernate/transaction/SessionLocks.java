@@ -406,9 +406,6 @@ public final class SessionLocks {
 
     public void lockAll(RoleHandle role, ClearCause cause) {
         collect(() -> request(role, roles.addAll(role, cause)));
-        if (timing == LockTiming.DEFERRED) {
-            connection.get().view().onFlush(FlushedKeys.allOf(role));
-        }
     }
 
     public void lockPart(RoleHandle role, RoleLock part) {
@@ -493,7 +490,6 @@ public final class SessionLocks {
     private void requestKey(LockTarget target) {
         if (timing == LockTiming.DEFERRED) {
             lock.defer(target);
-            connection.get().view().onFlush(target);
             return;
         }
         if (collected != null) {

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.value.LockId;
 import io.concordcache.raft.core.value.Slot;
@@ -145,14 +144,7 @@ final class TransactionLock {
                 && session.isTransactionInProgress()
                 && !connection.get().isExposed()
                 && outbox.mayWaitFor(barrier)) {
-            ReadView view = connection.get().view();
             request.keys().forEach(this::defer);
-            request.keys().forEach(view::onFlush);
-            request.roleLocks().forEach((role, extent) -> {
-                if (RoleLock.ALL.equals(extent)) {
-                    view.onFlush(FlushedKeys.allOf(role));
-                }
-            });
             isPostponed = true;
             barrier.postpone(atBarrier);
         } else if (isPostponed) {

@@ -13,6 +13,7 @@ enum Anomaly {
     READ_SKEW_AFTER_FLUSH(update(2, 0), update(2, 1), new Call(2, Action.FLUSH), find(1, 0), commit(2), find(1, 1)),
     PHANTOM(query(1), call(2, Action.WRITE, Operation.INSERT, 2), commit(2), new Event.ReadAll(0), query(1)),
     LOST_UPDATE(find(1, 0), update(2, 0), commit(2), update(1, 0)),
+    LOST_UPDATE_AFTER_ANOTHER_READ(find(1, 1), find(1, 0), find(2, 1), update(2, 0), commit(2), update(1, 0)),
     WRITE_SKEW(find(1, 0), find(2, 1), update(1, 1), update(2, 0), commit(2));
 
     static final InterleavedModel MODEL = InterleavedModel.UNVERSIONED;

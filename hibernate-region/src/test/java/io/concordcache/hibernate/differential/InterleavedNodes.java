@@ -117,10 +117,6 @@ final class InterleavedNodes implements AutoCloseable {
         return new Databases().open(all, entities);
     }
 
-    boolean hitsPrecedeSnapshot() {
-        return mode.isolation == Connection.TRANSACTION_REPEATABLE_READ && connections.isMysqlFamily();
-    }
-
     PausingConnections connections() {
         return connections;
     }

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,8 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * At each isolation level, overlapping transactions read, fail and commit as they do without a cache.
  *
  * <p>The test runs a schedule of two transactions without a cache and with Concord, and compares every read and
- * failure. At MySQL's REPEATABLE READ a hit can precede the snapshot, so there each transaction begins with a query.
- * Without that query, a single node must be right whenever Ehcache is.
+ * failure.
  *
  * <p>The canary sets {@code isolation=ignore}. The gate runs one mapping, and {@code tests/run isolation} runs all
  * mappings on each database server.
@@ -84,12 +82,6 @@ abstract class IsolationContract extends OutcomeContract {
                     model, rounds, comparison::findDifference, () -> !expectsHits || Interleavings.hits(nodes, 0) > 0);
             if (expectsHits) {
                 assertThat(Interleavings.hits(nodes, 0)).as("hits of %s", model).isPositive();
-            }
-            if (nodes.hitsPrecedeSnapshot()) {
-                try (EhcacheLoader loader = new EhcacheLoader();
-                        SessionFactory ehcache = nodes.openWith(loader.settings())) {
-                    assertNoFinding(model, rounds, events -> comparison.findDisadvantage(ehcache, events), () -> true);
-                }
             }
         }
     }

@@ -131,7 +131,7 @@ abstract class OutcomeContract {
                             firstSeed,
                             rounds,
                             random -> WriterPair.round(model, random),
-                            comparison::findOutcomeDifference))
+                            comparison::findDifference))
                     .as("%s", level)
                     .isEmpty();
         }
@@ -144,7 +144,7 @@ abstract class OutcomeContract {
             IsolationComparison comparison = new IsolationComparison(nodes, hazard.model());
             assertThat(comparison.recordUncached(hazard.schedule()).lines())
                     .contains("S1 COMMIT: returns", "S2 COMMIT: returns");
-            assertThat(comparison.findOutcomeDifference(hazard.schedule())).isEmpty();
+            assertThat(comparison.findDifference(hazard.schedule())).isEmpty();
         }
     }
 
@@ -155,7 +155,7 @@ abstract class OutcomeContract {
         try (Deployment deployment = new Deployment(Layout.SINGLE_NODE);
                 InterleavedNodes nodes = new InterleavedNodes(deployment, connections, MODEL, level, Map.of())) {
             return new IsolationComparison(nodes, MODEL)
-                    .findOutcomeDifference(WriterPair.round(MODEL, Interleavings.random(MODEL, seed)))
+                    .findDifference(WriterPair.round(MODEL, Interleavings.random(MODEL, seed)))
                     .map(Finding::difference);
         }
     }

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +30,6 @@ final class ScheduleRunner {
 
     private final InterleavedNodes nodes;
     private final IntFunction<SessionFactory> factories;
-    private final Consumer<SharedSessionContract> onBegin;
 
     /** Null if answers are compared with the database at once. */
     private final Transcript transcript;
@@ -53,30 +51,21 @@ final class ScheduleRunner {
         }
     }
 
-    private ScheduleRunner(
-            InterleavedNodes nodes,
-            IntFunction<SessionFactory> factories,
-            Consumer<SharedSessionContract> onBegin,
-            Transcript transcript) {
+    private ScheduleRunner(InterleavedNodes nodes, IntFunction<SessionFactory> factories, Transcript transcript) {
         this.nodes = nodes;
         this.factories = factories;
-        this.onBegin = onBegin;
         this.transcript = transcript;
     }
 
     static Optional<Finding> run(InterleavedNodes nodes, List<Event> events) {
-        return new ScheduleRunner(nodes, nodes::get, session -> {}, null).run(events);
+        return new ScheduleRunner(nodes, nodes::get, null).run(events);
     }
 
     /** @param factories returns the session factory of a node */
-    static Transcript record(
-            InterleavedNodes nodes,
-            IntFunction<SessionFactory> factories,
-            Consumer<SharedSessionContract> onBegin,
-            List<Event> events) {
+    static Transcript record(InterleavedNodes nodes, IntFunction<SessionFactory> factories, List<Event> events) {
         Transcript transcript = new Transcript();
         factories.apply(0).getCache().evictAllRegions();
-        new ScheduleRunner(nodes, factories, onBegin, transcript).run(events).ifPresent(found -> {
+        new ScheduleRunner(nodes, factories, transcript).run(events).ifPresent(found -> {
             throw new AssertionError(found);
         });
         transcript.add("final rows", nodes.readTables());
@@ -110,7 +99,6 @@ final class ScheduleRunner {
         SessionFactory factory = factories.apply(event.node());
         SharedSessionContract session = event.isStateless() ? factory.openStatelessSession() : factory.openSession();
         session.beginTransaction();
-        onBegin.accept(session);
         sessions.put(event.session(), new OpenSession(session, new ScriptRunner(factory, session), new ArrayList<>()));
     }
 
@@ -208,7 +196,6 @@ final class ScheduleRunner {
             case COMMIT_AND_CONTINUE -> {
                 open.session.getTransaction().commit();
                 open.session.beginTransaction();
-                onBegin.accept(open.session);
             }
             case COMMIT -> open.session.getTransaction().commit();
             case ROLLBACK -> open.session.getTransaction().rollback();

@@ -124,6 +124,9 @@ abstract class BankFixture {
         Instant version;
 
         int pages;
+
+        @ManyToOne
+        Note note;
     }
 
     @Entity(name = "Currency")
@@ -133,7 +136,12 @@ abstract class BankFixture {
         long id;
     }
 
+    private static final Class<?>[] ENTITIES = {
+        Account.class, Customer.class, Address.class, Note.class, Currency.class, Visit.class
+    };
+
     private Deployment deployment;
+    private Map<String, Object> settings;
     String url;
     SessionFactory node;
     SessionFactory other;
@@ -172,11 +180,10 @@ abstract class BankFixture {
 
     void open(String database, Map<String, ?> extra) {
         url = database;
-        Map<String, Object> settings = new HashMap<>(
+        settings = new HashMap<>(
                 Map.of("hibernate.connection.url", url, "jakarta.persistence.sharedCache.mode", "DISABLE_SELECTIVE"));
         settings.putAll(extra);
-        List<SessionFactory> nodes = deployment.open(
-                settings, Account.class, Customer.class, Address.class, Note.class, Currency.class, Visit.class);
+        List<SessionFactory> nodes = deployment.open(settings, ENTITIES);
         node = nodes.get(0);
         other = nodes.get(1);
         sql(
@@ -185,6 +192,14 @@ abstract class BankFixture {
                 "insert into Account(id, balance, customer_id) values (1, 100, 1), (2, 100, 1)",
                 "insert into Note(id, version, text) values (1, 0, 'old')",
                 "insert into Currency(id) values (1)");
+    }
+
+    SessionFactory openWithoutCache() {
+        Map<String, Object> plain = new HashMap<>(settings);
+        plain.put("hibernate.hbm2ddl.auto", "none");
+        plain.put("hibernate.cache.use_second_level_cache", "false");
+        plain.put("hibernate.cache.use_query_cache", "false");
+        return new Databases().open(plain, ENTITIES);
     }
 
     void openWarm(Map<String, ?> extra) {

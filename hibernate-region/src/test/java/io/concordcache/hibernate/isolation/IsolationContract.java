@@ -6,12 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.raft.log.LogLines;
+import jakarta.persistence.LockModeType;
+import jakarta.persistence.PersistenceException;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.Currency;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Test;
 
 /** A transaction reads what the database would show it at its isolation level, and what it rolls back is not cached. */
@@ -19,10 +24,18 @@ abstract class IsolationContract extends BankFixture {
     static final String LEVEL = "hibernate.connection.isolation";
     static final String HANDLING = "hibernate.cache.concord.isolation";
 
-    /** The statements of a warm page at REPEATABLE READ. */
-    int selectsOfAWarmSnapshot() {
-        return 1;
-    }
+    private static final Map<String, Consumer<Session>> OPENINGS = Map.of(
+            "nothing",
+            session -> {},
+            "a query without a table",
+            session -> session.createSelectionQuery("select 1", Integer.class).list(),
+            "a read of another table",
+            session -> session.find(Address.class, 1L),
+            "a locking read",
+            session -> session.find(Address.class, 1L, LockModeType.PESSIMISTIC_WRITE),
+            "a write",
+            session -> session.createMutationQuery("update Address set city = 'Oslo'")
+                    .executeUpdate());
 
     private static void fixSnapshot(Session session) {
         session.createSelectionQuery("select count(*) from Address", Long.class).getSingleResult();
@@ -32,8 +45,8 @@ abstract class IsolationContract extends BankFixture {
         return Connection.TRANSACTION_REPEATABLE_READ;
     }
 
-    void transfer() {
-        other.inTransaction(session -> {
+    private static void transfer(SessionFactory writer) {
+        writer.inTransaction(session -> {
             session.find(Account.class, 1L).balance -= 50;
             session.find(Account.class, 2L).balance += 50;
         });
@@ -52,7 +65,7 @@ abstract class IsolationContract extends BankFixture {
             session.persist(account);
             account.customer.address = address;
         });
-        transfer();
+        transfer(other);
         warm(other);
         warm(other);
     }
@@ -108,7 +121,7 @@ abstract class IsolationContract extends BankFixture {
         open(Map.of(LEVEL, snapshotLevel()));
         node.inTransaction(BankFixture::readAll);
 
-        assertThat(selects(BankFixture::readAll)).isEqualTo(selectsOfAWarmSnapshot());
+        assertThat(selects(BankFixture::readAll)).isEqualTo(1);
         assertThat(selects(session -> session.find(Currency.class, 1L))).isZero();
         long stored = System.currentTimeMillis();
         await().pollDelay(Duration.ZERO).until(() -> System.currentTimeMillis() > stored);
@@ -201,20 +214,85 @@ abstract class IsolationContract extends BankFixture {
     }
 
     @Test
-    void aFlushOnThisNodeDoesNotFallBetweenAHitAndTheSnapshot() {
-        openWarm(Map.of(LEVEL, snapshotLevel()));
-        node.inSession(writer -> {
-            writer.beginTransaction();
-            writer.find(Account.class, 1L).balance -= 50;
-            writer.find(Account.class, 2L).balance += 50;
-            writer.flush();
-            node.inTransaction(reader -> {
-                int first = balance(reader, 1);
-                writer.getTransaction().commit();
-                assertThat(first + balance(reader, 2)).isEqualTo(200);
-            });
+    void aFirstReadFixesTheSnapshotAsItDoesWithoutACache() {
+        compareAtRepeatableRead((session, writer) -> {
+            int first = balance(session, 1);
+            transfer(writer);
+            return first + balance(session, 2);
         });
+    }
 
-        assertThat(selects(session -> balance(session, 1))).isEqualTo(selectsOfAWarmSnapshot());
+    @Test
+    void aCachedResultFixesTheSnapshotToo() {
+        compareAtRepeatableRead((session, writer) -> {
+            total(session);
+            transfer(writer);
+            return balance(session, 2);
+        });
+    }
+
+    @Test
+    void anUpdateIsLostOnlyIfItIsWithoutACache() {
+        compareAtRepeatableRead((session, writer) -> {
+            Account account = session.find(Account.class, 1L);
+            writer.inTransaction(second -> second.find(Account.class, 1L).balance += 10);
+            return ++account.balance;
+        });
+    }
+
+    @Test
+    void aResultIsAHitAsTheFirstReadIfAStatementFixesTheSnapshotOfAllTables() {
+        openWarm(Map.of(LEVEL, snapshotLevel()));
+        Consumer<Session> page = session -> {
+            total(session);
+            readAll(session);
+        };
+
+        assertThat(selects(page)).isZero();
+    }
+
+    @Test
+    void theEagerReferencesOfTheFirstQueryAreHits() {
+        openWarm(Map.of(LEVEL, snapshotLevel()));
+        sql("insert into Visit(pages, version, note_id) values (1, current_timestamp, 1)");
+
+        assertThat(selects(session -> assertThat(session.createSelectionQuery("from Visit", Visit.class)
+                                .getSingleResult()
+                                .note)
+                        .isNotNull()))
+                .isOne();
+    }
+
+    /** Runs a transaction after each opening, on a warm cache and without one. It gets the factory for a concurrent writer. */
+    private void compareAtRepeatableRead(BiFunction<Session, SessionFactory, Integer> transaction) {
+        open(Map.of(LEVEL, Connection.TRANSACTION_REPEATABLE_READ));
+        try (SessionFactory plain = openWithoutCache()) {
+            OPENINGS.forEach((name, opening) -> assertThat(outcome(node, other, opening, transaction))
+                    .as("after %s", name)
+                    .isEqualTo(outcome(plain, plain, opening, transaction)));
+        }
+    }
+
+    private String outcome(
+            SessionFactory factory,
+            SessionFactory writer,
+            Consumer<Session> opening,
+            BiFunction<Session, SessionFactory, Integer> transaction) {
+        sql("update Account set balance = 100");
+        factory.getCache().evictAllRegions();
+        await().pollDelay(Duration.ZERO).until(() -> {
+            factory.inTransaction(session -> assertThat(total(session) + balance(session, 1) + balance(session, 2))
+                    .isEqualTo(400));
+            return factory != node || node.getCache().contains(Account.class, 2L);
+        });
+        try {
+            return "returns "
+                    + factory.fromTransaction(session -> {
+                        opening.accept(session);
+                        return transaction.apply(session, writer);
+                    });
+        } catch (PersistenceException e) {
+            return "fails with " + e.getClass().getSimpleName();
+        }
     }
 }

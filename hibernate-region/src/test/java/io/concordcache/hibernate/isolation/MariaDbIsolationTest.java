@@ -15,9 +15,4 @@ class MariaDbIsolationTest extends ServerIsolationContract {
     Deployment.Layout layout() {
         return Deployment.Layout.CLIENTS;
     }
-
-    @Override
-    int selectsOfAWarmSnapshot() {
-        return 0;
-    }
 }

@@ -9,9 +9,4 @@ class MySqlIsolationTest extends ServerIsolationContract {
     Database database() {
         return Database.MYSQL;
     }
-
-    @Override
-    int selectsOfAWarmSnapshot() {
-        return 0;
-    }
 }

@@ -26,26 +26,6 @@ class PostgresqlIsolationTest extends ServerIsolationContract {
         return Database.POSTGRESQL;
     }
 
-    @Test
-    void theFirstReadFixesTheSnapshot() {
-        openWarm(Map.of(LEVEL, snapshotLevel()));
-        node.inTransaction(session -> {
-            int first = balance(session, 1);
-            transfer();
-            assertThat(first + balance(session, 2)).isEqualTo(200);
-        });
-    }
-
-    @Test
-    void aCacheableQueryFixesTheSnapshotToo() {
-        openWarm(Map.of(LEVEL, snapshotLevel()));
-        node.inTransaction(session -> {
-            total(session);
-            transfer();
-            assertThat(balance(session, 2)).isEqualTo(100);
-        });
-    }
-
     /** The other transaction changes the same account, which would lose its update, or the other, which would be a write skew. */
     @ParameterizedTest
     @CsvSource({"respect, 1", "respect, 2", "ignore, 1"})

@@ -297,7 +297,8 @@ class ClearRemediesTest extends RemedyFixture {
     @Test
     @Follows(MissReason.CLEARED_ISOLATION)
     void loadBeforeRemovingOrUseReadCommitted() {
-        settings.put("hibernate.connection.isolation", "REPEATABLE_READ");
+        settings.put(
+                "hibernate.connection.INIT", "set session characteristics as transaction isolation level snapshot");
         deploy(Cart.class, Line.class);
         assertAdvised(children(), readAfter(() -> removeByReference(1)));
 
@@ -306,7 +307,7 @@ class ClearRemediesTest extends RemedyFixture {
             session.remove(session.find(Line.class, 101L));
         }));
 
-        settings.put("hibernate.connection.isolation", "READ_COMMITTED");
+        settings.remove("hibernate.connection.INIT");
         restart();
         assertCured(children(), readAfter(() -> removeByReference(1)));
     }

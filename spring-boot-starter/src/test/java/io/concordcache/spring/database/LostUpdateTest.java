@@ -10,41 +10,52 @@ import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
+import org.springframework.data.repository.CrudRepository;
 
-/** With MariaDB's {@code innodb_snapshot_isolation}, only a transaction that may write begins with a select. */
+/** At MariaDB's default level, a transaction begins with a select, unless a repository has begun it for one find. */
 @Tag("system")
 class LostUpdateTest {
+    interface Accounts extends CrudRepository<Account, Long> {}
+
+    @EnableJpaRepositories(considerNestedRepositories = true)
+    static class Repositories {}
+
     @Test
-    void aWriterIsRefusedAndAReaderHits() throws IOException {
+    void aWriterIsRefusedAndASingleFindHits() throws IOException {
         String url = SharedServers.take(Database.MARIADB).createDatabase();
         DatabaseServer.execute(
                 url,
                 "create table account (id bigint primary key, balance int, name varchar(255))",
                 "insert into account (id, balance) values (1, 100)");
         try (HikariDataSource pool = Bank.pool(url + "&sessionVariables=innodb_snapshot_isolation=ON")) {
-            Bank.withSecondLevelCache(pool).run(context -> {
-                Bank bank = new Bank(context);
-                await().until(() -> {
-                    bank.read(() -> bank.account(1));
-                    return context.getBean(EntityManagerFactory.class)
-                            .getCache()
-                            .contains(Account.class, 1L);
-                });
-                DatabaseServer.execute(url, "update account set balance = 200"); // only a hit still returns 100
+            Bank.withSecondLevelCache(pool)
+                    .withUserConfiguration(Repositories.class)
+                    .run(context -> {
+                        Bank bank = new Bank(context);
+                        await().until(() -> {
+                            bank.read(() -> bank.account(1));
+                            return context.getBean(EntityManagerFactory.class)
+                                    .getCache()
+                                    .contains(Account.class, 1L);
+                        });
+                        DatabaseServer.execute(url, "update account set balance = 200"); // only a hit still returns 100
 
-                assertThat(bank.read(() -> bank.account(1)).balance).isEqualTo(100);
-                // With open-in-view, Spring does not make the session read-only.
-                assertThat(bank.inView(() -> bank.read(() -> bank.account(1))).balance)
-                        .isEqualTo(100);
-                assertThatThrownBy(() -> bank.write(() -> {
-                            Account account = bank.account(1);
-                            DatabaseServer.execute(url, "update account set balance = balance + 10");
-                            return ++account.balance;
-                        }))
-                        .hasStackTraceContaining("Record has changed since last read");
-            });
+                        Supplier<Integer> find = () ->
+                                context.getBean(Accounts.class).findById(1L).orElseThrow().balance;
+                        assertThat(find.get()).isEqualTo(100);
+                        assertThat(bank.inView(find)).isEqualTo(100);
+                        assertThat(bank.read(find)).isEqualTo(200);
+                        assertThatThrownBy(() -> bank.write(() -> {
+                                    Account account = bank.account(1);
+                                    DatabaseServer.execute(url, "update account set balance = balance + 10");
+                                    return ++account.balance;
+                                }))
+                                .hasStackTraceContaining("Record has changed since last read");
+                    });
         }
     }
 }

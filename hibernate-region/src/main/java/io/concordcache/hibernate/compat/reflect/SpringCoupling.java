@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public enum SpringCoupling {
     ISOLATION_LEVEL(Owner.SYNCHRONIZATION, "getCurrentTransactionIsolationLevel/0"),
     IS_READ_ONLY(Owner.SYNCHRONIZATION, "isCurrentTransactionReadOnly/0"),
+    TRANSACTION_NAME(Owner.SYNCHRONIZATION, "getCurrentTransactionName/0"),
     RESOURCES(Owner.SYNCHRONIZATION, "getResourceMap/0"),
     RESOURCE(Owner.SYNCHRONIZATION, "getResource/1"),
     LENT_CONNECTION(Owner.CONNECTION_HOLDER, "currentConnection"),
