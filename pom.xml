@@ -187,7 +187,7 @@
     <hibernate.version>7.4.18.Final</hibernate.version>
     <!-- the oldest supported version; classes compiled against the newer one are tested with it -->
     <hibernate.oldest.version>6.6.59.Final</hibernate.oldest.version>
-    <!-- a beta of the next major version, tested in the same way -->
+    <!-- a release candidate of the next major version, tested in the same way -->
     <hibernate.preview.version>8.0.0.CR2</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <infinispan.version>16.0.7</infinispan.version>

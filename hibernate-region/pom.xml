@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
-    <!-- The tags of the run with the beta of Hibernate 8. The long tier runs more of them. -->
+    <!-- The tags of the run with Hibernate 8. The long tier runs more of them. -->
     <test.preview.groups>preview</test.preview.groups>
     <!-- Surefire's default, and the test whose table holds for the default version of Hibernate only. -->
     <test.other-versions.excludes>**/*$*,**/StatementCountTest.java</test.other-versions.excludes>

@@ -119,9 +119,7 @@ class EncodingsTest {
 
     @Test
     void nativeQueriesOfDateColumnsAreCached() {
-        assumeFalse(
-                Version.getVersionString().matches("7\\.3\\..*|8\\.0\\.0\\.Beta1"),
-                "its date types cannot be looked up");
+        assumeFalse(Version.getVersionString().startsWith("7.3."), "its date types cannot be looked up");
         // With unused columns, Hibernate 7.0 and 7.1 fail before they call the cache.
         String columns = Version.getVersionString().matches("7\\.[01]\\..*")
                 ? "created, onDay, atTime, changed, reminder, deadline"

@@ -2,7 +2,6 @@ package io.concordcache.hibernate;
 
 import jakarta.persistence.EntityNotFoundException;
 import java.lang.reflect.InvocationTargetException;
-import org.hibernate.LockMode;
 import org.hibernate.StatelessSession;
 
 /** Calls the methods of a stateless session that changed in Hibernate 8. */
@@ -13,10 +12,10 @@ public final class Stateless {
         call(session, "insert", entity);
     }
 
-    /** Returns null for a missing row. Without a lock mode, Hibernate 8.0.0.Beta1 fails with any second-level cache. */
+    /** Returns null for a missing row. */
     public static <T> T get(StatelessSession session, Class<T> type, Object id) {
         try {
-            return type.cast(session.get(type.getName(), id, LockMode.NONE));
+            return type.cast(session.get(type.getName(), id));
         } catch (EntityNotFoundException e) {
             return null;
         }

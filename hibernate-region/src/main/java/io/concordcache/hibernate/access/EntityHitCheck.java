@@ -2,6 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.compat.event.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.event.PersistObserver;
+import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -22,6 +23,9 @@ final class EntityHitCheck {
     /** Returns false if the request must be a miss. Warns where that costs SQL. */
     static boolean allows(
             SharedSessionContractImplementor session, EntityPersister entity, Object id, RegionContext context) {
+        if (FetchPlans.hasRowOf(session, entity, id)) {
+            return false; // a hit would skip the post-load callbacks, and what the row holds of the associations
+        }
         if (!(session instanceof EventSource)) {
             return allowsStateless(session, session.generateEntityKey(id, entity), context);
         }
@@ -48,7 +52,7 @@ final class EntityHitCheck {
                 return true;
             }
             context.warnOnce(
-                    "findMultiple reads the entities that are already in the session from the database, because this version of Hibernate would overwrite them on a hit. Enable its session check, or use Hibernate 7.4.13 or a later 7.4");
+                    "findMultiple reads the entities that are already in the session from the database, because this version of Hibernate would overwrite them on a hit. Enable its session check, or use Hibernate 7.4.13 or later");
             return false;
         }
         // Hibernate takes a hit as proof that an instance with this id is not new.

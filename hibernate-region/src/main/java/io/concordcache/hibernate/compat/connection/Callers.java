@@ -13,11 +13,15 @@ public final class Callers {
 
     private static final int DEPTH = 8;
 
+    /** The multi-load of Hibernate 8 is this far from the cache. */
+    private static final int NATURAL_ID_DEPTH = 11;
+
     private Callers() {}
 
     /** Returns whether Hibernate only checks a natural id, so that a miss causes no additional SQL. */
     public static boolean isNaturalIdCheck() {
         return isCalledFrom(
+                NATURAL_ID_DEPTH,
                 name -> Coupling.NATURAL_ID_CHECK.hasName(name) || Coupling.MULTI_NATURAL_ID_LOAD.hasName(name));
     }
 
@@ -102,8 +106,12 @@ public final class Callers {
     }
 
     private static boolean isCalledFrom(Predicate<String> method) {
+        return isCalledFrom(DEPTH, method);
+    }
+
+    private static boolean isCalledFrom(int depth, Predicate<String> method) {
         return StackWalker.getInstance()
-                .walk(frames -> inHibernate(frames).limit(DEPTH).anyMatch(frame -> method.test(frame.getMethodName())));
+                .walk(frames -> inHibernate(frames).limit(depth).anyMatch(frame -> method.test(frame.getMethodName())));
     }
 
     public static boolean isStatelessSession() {

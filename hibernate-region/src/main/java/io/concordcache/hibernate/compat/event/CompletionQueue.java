@@ -89,7 +89,8 @@ public final class CompletionQueue {
         // Those for natural ids, refreshes and stateless sessions are lambdas that have captured an access strategy.
         boolean isForCache = type.isSynthetic()
                 ? Members.fields(type).anyMatch(field -> CachedDomainDataAccess.class.isAssignableFrom(field.getType()))
-                : type.getName().endsWith("$CacheCleanupProcess");
+                : type.getName().endsWith("$CacheCleanupProcess")
+                        || type.getSimpleName().equals("CollectionCacheCleanupProcess");
         return callback -> isForCache;
     }
 

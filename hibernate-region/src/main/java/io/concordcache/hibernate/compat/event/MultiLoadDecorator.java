@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class MultiLoadDecorator {
     /** Whether a hit leaves an instance or proxy of the session alone. Other versions overwrite the one, and ignore the other. */
     public static final boolean RESPECTS_SESSION =
-            HibernateVersion.CURRENT.matches("7\\.4\\.(1[3-9]|[2-9]\\d|\\d{3})\\..*");
+            HibernateVersion.CURRENT.matches("7\\.4\\.(1[3-9]|[2-9]\\d|\\d{3})\\..*")
+                    || HibernateVersion.isAtLeast(8, 0);
 
     /** Is called on the session's thread. */
     public interface Listener {

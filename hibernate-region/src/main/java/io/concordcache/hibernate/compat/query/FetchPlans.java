@@ -14,6 +14,7 @@ import org.hibernate.LockMode;
 import org.hibernate.LockOptions;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.FetchTiming;
+import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.graph.AttributeNode;
@@ -24,6 +25,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
 import org.hibernate.sql.results.graph.collection.internal.SelectEagerCollectionFetch;
+import org.hibernate.sql.results.graph.entity.internal.EntityInitializerImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about entity graphs and fetch profiles for which Hibernate has no stable SPI. */
@@ -69,6 +71,18 @@ public final class FetchPlans {
         Graph<?> graph =
                 session.getLoadQueryInfluencers().getEffectiveEntityGraph().getGraph();
         return graph != null && Coupling.GRAPH_NODE_OPTIONS.exists() && hasOptions(graph);
+    }
+
+    /** Returns whether Hibernate 8 asks for an entity although it has the row, as it does for a fetch with its own retrieve mode. */
+    public static boolean hasRowOf(SharedSessionContractImplementor session, EntityPersister entity, Object id) {
+        if (!Coupling.GRAPH_NODE_OPTIONS.exists()) {
+            return false;
+        }
+        EntityHolder holder =
+                session.getPersistenceContextInternal().getEntityHolder(session.generateEntityKey(id, entity));
+        return holder != null
+                && holder.getEntity() == null
+                && holder.getEntityInitializer() instanceof EntityInitializerImpl;
     }
 
     private static boolean hasOptions(Graph<?> graph) {

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives a {@link SelectShape} from Hibernate's SQL syntax tree. A collection counts as partial unless the tree shows that it is not. */
 final class SelectAnalyzer {
     /** Whether an entity that is joined as the target of an {@code @Any} may get its own {@code @Any} from the columns of its owner. */
-    private static final boolean MISREADS_NESTED_ANY =
-            HibernateVersion.CURRENT.matches("7\\.4\\.(\\d|1[0-2])\\..*") || HibernateVersion.isAtLeast(8, 0);
+    private static final boolean MISREADS_NESTED_ANY = HibernateVersion.CURRENT.matches("7\\.4\\.(\\d|1[0-2])\\..*");
 
     private final QuerySpec query;
     private final List<JoinNode> nodes;
