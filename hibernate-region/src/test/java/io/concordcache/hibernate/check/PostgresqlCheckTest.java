@@ -56,7 +56,8 @@ class PostgresqlCheckTest extends ServerCheckContract {
         awaitHits(instance, 100);
 
         instance.inTransaction(session -> {
-            execute(session, "select log_in('other')");
+            session.createNativeQuery("select 1 from log_in('other')", Object.class)
+                    .list();
             assertThat(balances(session)).containsOnly(7);
         });
     }
