@@ -1,11 +1,13 @@
 package io.concordcache.hibernate.jdbc;
 
+import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.database.DatabaseName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** The subscribers of an observer, and the databases that its connections lead to. Thread-safe. */
@@ -19,8 +21,11 @@ final class Audience {
     private final Map<String, DatabaseName> names = new ConcurrentHashMap<>();
     private volatile List<Subscriber> subscribers = List.of();
 
+    private final AtomicInteger subscriptions = new AtomicInteger();
+
     synchronized Runnable add(Subscriber subscriber) {
         subscribers = Stream.concat(subscribers.stream(), Stream.of(subscriber)).toList();
+        subscriptions.incrementAndGet();
         return () -> remove(subscriber);
     }
 
@@ -31,6 +36,17 @@ final class Audience {
 
     List<Subscriber> subscribers() {
         return subscribers;
+    }
+
+    /** Returns a number that changes with each new subscriber, and whenever a plan of a subscriber may turn out to be incomplete. */
+    long planVersion() {
+        long sum = (long) subscriptions.get() << Integer.SIZE;
+        List<Subscriber> own = subscribers;
+        for (int i = 0; i < own.size(); i++) {
+            DatabaseCheck check = own.get(i).check();
+            sum += check == null ? 0 : check.catalogVersion();
+        }
+        return sum;
     }
 
     /** Returns whether the subscribers invalidate a guest's entries anyway. A second lock would keep a commit from caching its state. */

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.check.CheckedConnection;
 import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,11 +20,13 @@ final class ConnectionChecks {
     private final Connection target;
 
     /** Null until the first use, because a lazy proxy must not fetch its target earlier. */
-    private @Nullable List<CheckedConnection> checked;
+    private @Nullable List<Subscriber> checkedBy;
+
+    private List<CheckedConnection> checked = List.of();
 
     private boolean isInTransaction;
     private boolean mayHaveWritten;
-    private long catalogVersion;
+    private long planVersion;
 
     /** For each cache with JTA, the version of its catalog before the first statement that has no answer yet. */
     private @Nullable Map<Subscriber, Long> jtaVersions;
@@ -36,37 +37,31 @@ final class ConnectionChecks {
     }
 
     /** A physical connection is checked when this is first called. */
+    @SuppressWarnings("ReferenceEquality") // an audience replaces its list
     List<CheckedConnection> checked() {
-        if (checked == null) {
-            checked = new ArrayList<>(1);
-            List<Subscriber> subscribers = audience.subscribers();
+        List<Subscriber> subscribers = audience.subscribers();
+        if (subscribers != checkedBy) {
+            List<CheckedConnection> all = new ArrayList<>(1);
             for (int i = 0; i < subscribers.size(); i++) {
                 DatabaseCheck check = subscribers.get(i).check();
                 CheckedConnection watched = check == null ? null : check.watch(target);
                 if (watched != null) {
-                    checked.add(watched);
+                    all.add(watched);
                 }
             }
+            checked = all;
+            checkedBy = subscribers;
         }
         return checked;
     }
 
     /** Precedes the creation of a statement. */
     void beforeUse() {
-        if (!checked().isEmpty() && !isInTransaction) {
+        var _ = checked();
+        if (!isInTransaction) {
             isInTransaction = true;
-            catalogVersion = catalogVersion();
+            planVersion = audience.planVersion();
         }
-    }
-
-    private long catalogVersion() {
-        long sum = 0;
-        List<Subscriber> subscribers = audience.subscribers();
-        for (int i = 0; i < subscribers.size(); i++) {
-            DatabaseCheck check = subscribers.get(i).check();
-            sum += check == null ? 0 : check.catalogVersion();
-        }
-        return sum;
     }
 
     void beforeStatement(String sql, Parameters parameters) {
@@ -87,13 +82,13 @@ final class ConnectionChecks {
         }
     }
 
-    void afterAnswer(@Nullable Object result) throws SQLException {
-        mayHaveWritten |= !(result instanceof ResultSet);
+    void afterAnswer(boolean mayBeWrite) throws SQLException {
+        mayHaveWritten |= mayBeWrite;
         List<CheckedConnection> watched = checked();
         for (int i = 0; i < watched.size(); i++) {
             watched.get(i).afterAnswer();
         }
-        if (jtaVersions != null && !(result instanceof ResultSet)) {
+        if (jtaVersions != null && mayBeWrite) {
             for (Map.Entry<Subscriber, Long> each : jtaVersions.entrySet()) {
                 if (JtaWrites.current(each.getKey()) instanceof JtaWrites jta) {
                     jta.onWrite(each.getKey(), each.getValue());
@@ -103,9 +98,9 @@ final class ConnectionChecks {
         jtaVersions = null;
     }
 
-    /** Ends a transaction. Returns whether it may have written through a cascade or trigger that was not known then. */
+    /** Ends a transaction. Returns whether it may have written before a cache, a cascade or a trigger was known. */
     boolean endTransaction() {
-        boolean isOutdated = isInTransaction && mayHaveWritten && catalogVersion != catalogVersion();
+        boolean isOutdated = isInTransaction && mayHaveWritten && planVersion != audience.planVersion();
         isInTransaction = false;
         mayHaveWritten = false;
         return isOutdated;

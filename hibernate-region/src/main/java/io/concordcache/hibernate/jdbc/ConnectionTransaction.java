@@ -141,8 +141,9 @@ final class ConnectionTransaction {
 
     /** After a failure the changes stay pending, because the database may have kept them. */
     void commit(DriverCall call) throws SQLException {
+        boolean mayDoNothing = isModeSetBySql || (isBegunBySql && target.getAutoCommit());
         mayCommit(call);
-        if (!isModeSetBySql) {
+        if (!mayDoNothing) {
             end();
         }
     }
@@ -187,9 +188,23 @@ final class ConnectionTransaction {
         } finally {
             end();
             isModeSetBySql = false;
-            hasEscaped = false;
-            lasting.forEach(this::releaseLasting);
+            endLoan();
         }
+    }
+
+    /** Keeps the transaction if the data source suppresses the call. */
+    void closeSingle(DriverCall call) throws SQLException {
+        var _ = call.run();
+        if (target.isClosed()) {
+            close(() -> null);
+        } else {
+            endLoan();
+        }
+    }
+
+    private void endLoan() {
+        hasEscaped = false;
+        lasting.forEach(this::releaseLasting);
     }
 
     /** May run on any thread. */

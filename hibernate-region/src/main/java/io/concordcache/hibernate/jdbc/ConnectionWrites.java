@@ -8,8 +8,10 @@ import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
 import io.concordcache.hibernate.database.DatabaseName;
+import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.write.WritePlan;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
@@ -17,10 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what the statements of one connection change, and passes that to its transaction. Confined to the connection's thread. */
 final class ConnectionWrites implements ConnectionAdvice {
+    private static final long UNPLANNED = -1;
+
     private final Audience audience;
     private final Connection target;
     private final ConnectionChecks checks;
+    private boolean isSingle;
     private @Nullable Boolean isObservedBelow;
+
+    /** Whether the next execution writes some table, even if it returns rows. */
+    private boolean hasPlannedWrite;
 
     /** Both are null until the first statement that matters. */
     private @Nullable DatabaseName database;
@@ -31,6 +39,13 @@ final class ConnectionWrites implements ConnectionAdvice {
         this.audience = audience;
         this.target = target;
         checks = new ConnectionChecks(audience, target);
+    }
+
+    /** Creates the advice of a connection that may stay open, with its transaction, when it is closed. */
+    static ConnectionWrites ofSingle(Audience audience, Connection target) {
+        ConnectionWrites writes = new ConnectionWrites(audience, target);
+        writes.isSingle = true;
+        return writes;
     }
 
     boolean reportsTo(Audience other) {
@@ -60,6 +75,7 @@ final class ConnectionWrites implements ConnectionAdvice {
                     ? startup.of(database())
                     : subscribers.get(i);
             WritePlan plan = plans.apply(subscriber);
+            hasPlannedWrite |= plan.writes() || !plan.tables().isEmpty();
             if (WriteSet.needs(subscriber, plan) && subscriber.mayCache(database(), target)) {
                 writes = with(writes, subscriber, plan, parameters);
             }
@@ -115,13 +131,23 @@ final class ConnectionWrites implements ConnectionAdvice {
         checks.checked().forEach(each -> each.beforeSetCatalog(catalog));
     }
 
+    private @Nullable WriteSet everything() throws SQLException {
+        WriteSet all = collect(null, Subscriber::anything, new Parameters());
+        hasPlannedWrite = false;
+        return all;
+    }
+
+    /** Precedes the end of a transaction whose plans may be incomplete. */
+    private void addEverything() throws SQLException {
+        if (everything() instanceof WriteSet all) {
+            var _ = transaction().execute(all, () -> null, Runnable::run);
+        }
+    }
+
     @Override
     public void commit(DriverCall call) throws SQLException {
         if (checks.endTransaction() && !target.getAutoCommit()) {
-            WriteSet everything = collect(null, Subscriber::anything, new Parameters());
-            if (everything != null) {
-                var _ = transaction().execute(everything, () -> null, Runnable::run);
-            }
+            addEverything();
         }
         if (transaction == null) {
             var _ = call.run();
@@ -152,6 +178,8 @@ final class ConnectionWrites implements ConnectionAdvice {
     public void close(DriverCall call) throws SQLException {
         if (transaction == null) {
             var _ = call.run();
+        } else if (isSingle) {
+            transaction().closeSingle(call);
         } else {
             transaction().close(call);
         }
@@ -169,9 +197,8 @@ final class ConnectionWrites implements ConnectionAdvice {
     @SuppressWarnings("ReferenceEquality") // a marker
     public void beforeEscape() throws SQLException {
         if (StatementAuthor.get() != StatementAuthor.CONCORD && !transaction().hasEscaped()) {
-            WriteSet everything = collect(null, Subscriber::anything, new Parameters());
-            if (everything != null) {
-                transaction().escape(everything);
+            if (everything() instanceof WriteSet all) {
+                transaction().escape(all);
             }
         }
     }
@@ -181,6 +208,9 @@ final class ConnectionWrites implements ConnectionAdvice {
         private final @Nullable Object author;
         private @Nullable String lastSql;
         private @Nullable WriteSet batch;
+
+        /** The audience's version before the next execution or batch was planned. */
+        private long planVersion = UNPLANNED;
 
         /** Set while the driver may not have completed the last execution. */
         private @Nullable Runnable completion;
@@ -199,6 +229,9 @@ final class ConnectionWrites implements ConnectionAdvice {
                 return earlier;
             }
             checks.beforeStatement(sql, parameters);
+            if (planVersion == UNPLANNED) {
+                planVersion = audience.planVersion();
+            }
             return given == null
                     ? collect(earlier, subscriber -> subscriber.planOf(sql, author), parameters)
                     : collect(earlier, subscriber -> subscriber.planOf(sql, null), new Parameters());
@@ -217,17 +250,39 @@ final class ConnectionWrites implements ConnectionAdvice {
         private @Nullable Object run(@Nullable WriteSet writes, DriverCall call) throws SQLException {
             Runnable earlier = completion;
             completion = null;
+            boolean isWrite = hasPlannedWrite;
+            hasPlannedWrite = false;
             try {
+                if (writes != null && writes.has(SqlTrait.ENDS) && checks.endTransaction()) {
+                    addEverything();
+                }
                 Object result =
                         writes == null ? call.run() : transaction().execute(writes, call, end -> completion = end);
                 if (author != StatementAuthor.CONCORD) {
-                    checks.afterAnswer(result);
+                    afterAnswer(writes, isWrite || !(result instanceof ResultSet));
                 }
                 return result;
             } finally {
                 if (earlier != null) {
                     earlier.run();
                 }
+            }
+        }
+
+        /** A write in auto-commit mode has no later commit at which an incomplete plan could be repaired. */
+        private void afterAnswer(@Nullable WriteSet writes, boolean mayBeWrite) throws SQLException {
+            long planned = planVersion;
+            planVersion = UNPLANNED;
+            boolean isEnd = writes != null && writes.has(SqlTrait.ENDS);
+            checks.afterAnswer(mayBeWrite && !isEnd);
+            boolean changesVersion = isEnd || (writes != null && writes.has(SqlTrait.CHANGES_SCHEMA));
+            if (mayBeWrite
+                    && !changesVersion
+                    && planned != UNPLANNED
+                    && planned != audience.planVersion()
+                    && target.getAutoCommit()
+                    && everything() instanceof WriteSet all) {
+                HeldLocks.invalidate(all);
             }
         }
 

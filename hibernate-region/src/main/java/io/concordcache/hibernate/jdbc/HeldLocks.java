@@ -64,6 +64,19 @@ final class HeldLocks {
         }
     }
 
+    /** Invalidates changes that the database has committed already, so an unavailable store only postpones that. */
+    static void invalidate(WriteSet committed) {
+        try {
+            acquire(committed, false).release(false);
+        } catch (SQLTransientException _) {
+            committed.changes().forEach((subscriber, changes) -> {
+                if (changes.needsLock()) {
+                    subscriber.store().clearLater(changes.affectedRoles());
+                }
+            });
+        }
+    }
+
     private ConnectionChanges withOtherVersions(Subscriber subscriber, ConnectionChanges own, WriteSet writes) {
         ConnectionChanges all = new ConnectionChanges();
         Runnable end = writes.beginCommit(subscriber, all);

@@ -22,6 +22,13 @@ public final class JdbcObserver {
                 : ConnectionProxy.of(connection, new ConnectionWrites(audience, connection));
     }
 
+    /** The same for a connection whose transaction outlasts {@code close}. Its data source must lend the one proxy each time. */
+    public Connection observeSingle(Connection connection) {
+        return connection instanceof DriverConnections.Observed
+                ? connection
+                : ConnectionProxy.of(connection, ConnectionWrites.ofSingle(audience, connection));
+    }
+
     /** Returns what observes the connections of Hibernate's providers. */
     public ProviderDecorator providerDecorator() {
         return new ProviderDecorator(

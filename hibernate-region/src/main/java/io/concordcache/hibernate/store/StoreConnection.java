@@ -397,7 +397,7 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Returns whether no transaction holds a key's lock, or has written it at or after a timestamp. Waits for the store, and returns false if that cannot tell. */
     public boolean isUnwritten(RegionHandle region, Bytes key, long since) {
-        if (!detectsConflicts() || !isUsable(region)) {
+        if (!detectsConflicts() || !lease().allowsChecks() || !isUsable(region)) {
             return false;
         }
         LockId id = newLockId();

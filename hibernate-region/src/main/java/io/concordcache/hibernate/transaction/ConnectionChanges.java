@@ -55,6 +55,11 @@ public final class ConnectionChanges implements ChangeSink {
         return !keys.isEmpty() || !roles.isEmpty();
     }
 
+    /** Includes the roles of which only some keys have changed. */
+    public Set<RoleHandle> affectedRoles() {
+        return toRequest().roles();
+    }
+
     boolean covers(RoleHandle role, Bytes key) {
         return (!roles.isEmpty() && roles.contains(role))
                 || (!keys.isEmpty() && keys.contains(new LockTarget(role, key)));

@@ -77,6 +77,7 @@ public final class ConnectionLock {
 
     private void send(BooleanSupplier givesUp) {
         LockId sent = Objects.requireNonNullElseGet(id, store::newLockId);
+        long began = System.nanoTime();
         try {
             var _ = request.acquire(store, sent, givesUp, role -> {});
             id = sent;
@@ -85,6 +86,8 @@ public final class ConnectionLock {
                 store.locks().abandon(sent);
             }
             throw e;
+        } finally {
+            request.regions().forEach(region -> region.recordWaitSince(began));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
@@ -9,8 +10,11 @@ import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Jta;
 import io.concordcache.hibernate.OutageStore;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.SoftLockCommand;
 import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
@@ -21,6 +25,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientException;
+import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +47,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class JdbcFailuresTest extends ShopFixture {
     private static final String PREFIX = "hibernate.cache.concord.";
+    private static final String CASCADING = "delete from Visit where id = 10";
 
     private final AtomicLong skippedMillis = new AtomicLong();
     private final LocalStore store = new LocalStore(() -> System.currentTimeMillis() + skippedMillis.get());
     private final OutageStore cut = new OutageStore(store);
+    private volatile boolean isReplayLate;
+    private final CacheStore ofReader = intercept(CacheStore.class, store, "cache", call -> {
+        if (isReplayLate) {
+            throw new StoreUnavailableException("the outbox cannot be replayed yet");
+        }
+        return call.call();
+    });
     private final List<SoftLockCommand.SoftLock> locks = new CopyOnWriteArrayList<>();
     private final TransactionManager manager = Jta.manager();
+    private final Map<String, Object> settings = new HashMap<>();
     private Jta.Connections enlisted;
 
     enum Mode {
@@ -59,10 +73,10 @@ class JdbcFailuresTest extends ShopFixture {
     private void open(Mode mode, Map<String, String> more) {
         url = newH2Url();
         createTables();
-        Map<String, Object> settings = new HashMap<>(more);
+        settings.putAll(more);
         settings.put("hibernate.connection.url", url);
         settings.put("hibernate.cache.region.factory_class", "concord");
-        settings.put(PREFIX + "store", store);
+        settings.put(PREFIX + "store", ofReader);
         reader = new Databases().open(settings, ENTITIES);
         settings.put(PREFIX + "store", cut);
         settings.put(JdbcObserver.PROPERTY, observer);
@@ -195,22 +209,114 @@ class JdbcFailuresTest extends ShopFixture {
         assertNoNodeIsStale();
     }
 
-    @Test
-    void aJtaTransactionThatSpansANewCascadeLocksEverything() throws Exception {
-        open(Mode.JTA, Map.of());
+    /** Opens the nodes, and then adds a foreign key by which {@link #CASCADING} deletes a product. */
+    private void openWithUnknownCascade(Mode mode) {
+        open(mode, Map.of());
         DatabaseServer.execute(
                 url,
                 "alter table Visit alter id set not null",
                 "alter table Visit add primary key (id)",
                 "insert into Visit values (10), (20)",
                 "alter table Product add foreign key (price) references Visit (id) on delete cascade");
-        manager.begin();
-        executeEnlisted("delete from Visit where id = 10");
-        Transaction spanning = manager.suspend();
+    }
+
+    private void rereadCatalog() throws Exception {
         write(Mode.AUTO_COMMIT, "create view Prices as select price from Product");
         awaitHits();
+    }
+
+    private static void cascade(Connection connection, boolean isQuery) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            if (isQuery) {
+                statement
+                        .executeQuery("select id from old table (" + CASCADING + ")")
+                        .close();
+            } else {
+                statement.executeUpdate(CASCADING);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJtaTransactionThatSpansANewCascadeLocksEverything(boolean isQuery) throws Exception {
+        openWithUnknownCascade(Mode.JTA);
+        manager.begin();
+        try (Connection connection = observer.observe(enlisted.getConnection())) {
+            cascade(connection, isQuery);
+        }
+        Transaction spanning = manager.suspend();
+        rereadCatalog();
         manager.resume(spanning);
         manager.commit();
+        assertNoNodeIsStale();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void soDoesALocalOne(boolean commitsBySql) throws Exception {
+        openWithUnknownCascade(Mode.LOCAL);
+        jdbc(connection -> {
+            connection.setAutoCommit(false);
+            cascade(connection, !commitsBySql);
+            rereadCatalog();
+            if (commitsBySql) {
+                execute(connection, "commit");
+            } else {
+                connection.commit();
+            }
+            assertNoNodeIsStale();
+        });
+    }
+
+    /** A statement that waits for the lock of a migration runs in this order. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStatementInAutoCommitThatSpansANewCascadeInvalidatesEverything(boolean endsInOutage) throws Exception {
+        openWithUnknownCascade(Mode.AUTO_COMMIT);
+        try (Connection connection = intercepting("execute", call -> {
+            rereadCatalog();
+            if (endsInOutage) {
+                cut.startOutage();
+            }
+            return call.call();
+        })) {
+            execute(connection, CASCADING);
+            if (endsInOutage) {
+                cut.endOutage();
+                eventually().until(() -> view(reader).contains("none"));
+            }
+            assertNoNodeIsStale();
+        }
+    }
+
+    @Test
+    void aTransactionThatSpansTheStartOfASessionFactoryLocksEverything() throws Exception {
+        open(Mode.LOCAL, Map.of());
+        writer.close();
+        jdbc(connection -> {
+            connection.setAutoCommit(false);
+            execute(connection, RAISE, 1L);
+            writer = new Databases().open(settings, ENTITIES);
+            awaitHits();
+            connection.commit();
+        });
+        assertNoNodeIsStale();
+    }
+
+    /** The store has not heard of the write, and only the lost lease tells that it may not have. */
+    @Test
+    void aCommitThroughTheOutboxDoesNotPassForAnotherProgram() {
+        open(Mode.AUTO_COMMIT, Map.of(PREFIX + "on-unavailable", "outbox", PREFIX + "outbox-lease", "all"));
+        isReplayLate = true;
+        reader.inTransaction(session -> {
+            Product hit = session.find(Product.class, 1L);
+            cut.startOutage();
+            assertThatCode(() -> write(Mode.AUTO_COMMIT, RAISE, 1L)).doesNotThrowAnyException();
+            hit.name = "green tea";
+        });
+        isReplayLate = false;
+        cut.endOutage();
         assertNoNodeIsStale();
     }
 
@@ -370,14 +476,23 @@ class JdbcFailuresTest extends ShopFixture {
     @Test
     void aWriteCostsTheStoreWhatHibernatesDoesAndAnUnmappedOneNothing() throws Exception {
         open(Mode.LOCAL, Map.of());
+        List<Command> commands = new CopyOnWriteArrayList<>();
+        Thread own = Thread.currentThread();
+        cut.beforeExecute(command -> {
+            if (Thread.currentThread().equals(own)) {
+                commands.add(command);
+            }
+        });
         write(Mode.LOCAL, "insert into Visit values (1)");
         write(Mode.AUTO_COMMIT, "update Visit set id = 2");
-        assertThat(locks).isEmpty();
+        assertThat(commands).isEmpty();
         writer.inTransaction(session -> session.find(Product.class, 1L).price = 11);
-        int ofHibernate = locks.size();
-        locks.clear();
-        write(Mode.LOCAL, RAISE, 1L);
-        assertThat(locks).hasSize(1).hasSize(ofHibernate);
+        int ofHibernate = commands.size();
+        for (Mode mode : List.of(Mode.LOCAL, Mode.AUTO_COMMIT)) {
+            commands.clear();
+            write(mode, RAISE, 1L);
+            assertThat(commands).isNotEmpty().hasSizeLessThanOrEqualTo(ofHibernate);
+        }
     }
 
     public static final class OneTenant implements CurrentTenantIdentifierResolver<String> {

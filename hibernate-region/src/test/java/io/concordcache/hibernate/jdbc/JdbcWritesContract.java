@@ -202,6 +202,19 @@ abstract class JdbcWritesContract extends ShopFixture {
     }
 
     @Test
+    void confirmingAutoCommitDoesNotEndATransactionThatSqlHasBegun() throws Exception {
+        jdbc(connection -> {
+            execute(connection, "begin");
+            execute(connection, RAISE, 1L);
+            connection.setAutoCommit(true);
+            eventually().until(() -> isHit(reader, session -> session.find(Product.class, 1L)));
+            execute(connection, "commit");
+            assertThat(price(reader)).isEqualTo(12);
+        });
+        assertNoNodeIsStale();
+    }
+
+    @Test
     void theNextEditDoesNotWriteTheOldPriceBack() throws Exception {
         jdbc(connection -> execute(connection, RAISE, 1L));
         reader.inTransaction(session -> session.find(Product.class, 1L).name = "green tea");

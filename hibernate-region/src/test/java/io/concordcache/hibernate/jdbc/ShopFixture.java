@@ -218,7 +218,7 @@ abstract class ShopFixture {
         return observer.observe(intercept(Connection.class, DriverManager.getConnection(url), methods, interceptor));
     }
 
-    private static <T> T intercept(Class<T> type, T target, String methods, Interceptor interceptor) {
+    static <T> T intercept(Class<T> type, T target, String methods, Interceptor interceptor) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {

@@ -17,6 +17,7 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -144,6 +145,33 @@ class RoundTripsTest {
         assertThat(cost.statements).as("statements, %s", state).isLessThanOrEqualTo(statements);
         assertThat(cost.waits).as("round trips, %s", state).isLessThanOrEqualTo(waits);
         assertThat(cost.requests).as("requests, %s", state).isLessThanOrEqualTo(MAX_REQUESTS);
+    }
+
+    @Test
+    void aJdbcWriteTakesNoMoreRequestsThanHibernatesAndAnUnmappedOneNone() {
+        jdbc("create table Visit (id bigint)");
+        eventually(() -> {
+            Cost ofHibernate = cost(
+                    client,
+                    () -> client.inTransaction(
+                            session -> session.find(Book.class, Library.ids(100).getFirst()).title += "s"));
+            Cost ofJdbc = cost(
+                    client,
+                    () -> jdbc("update Book set title = 'title' where id = "
+                            + Library.ids(100).getFirst()));
+            assertThat(ofJdbc.waits).isPositive().isLessThanOrEqualTo(ofHibernate.waits);
+            assertThat(ofJdbc.requests).isLessThanOrEqualTo(ofHibernate.requests);
+            assertThat(cost(client, () -> jdbc("insert into Visit values (1)")).requests)
+                    .isZero();
+        });
+    }
+
+    private void jdbc(String sql) {
+        client.inTransaction(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        }));
     }
 
     private static void evictElements(SessionFactory factory) {

@@ -15,6 +15,7 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -80,6 +81,9 @@ public final class DataSourceProxies {
         /** Spring Boot reads this private field of Hikari for its metrics and checkpoints. Null once the proxy has its value. */
         private volatile @Nullable Field pool;
 
+        /** Guarded by this. */
+        private @Nullable Connection single;
+
         Observing(DataSource target, ApplicationObserver observer) {
             this.target = target;
             this.observer = observer;
@@ -102,13 +106,27 @@ public final class DataSourceProxies {
             sharePoolWith(proxy);
             if (result instanceof Connection connection
                     && invocation.getMethod().getReturnType().isInterface()) {
-                return observer.connections().observe(connection);
+                return target instanceof SmartDataSource smart && !smart.shouldClose(connection)
+                        ? observeSingle(connection)
+                        : observer.connections().observe(connection);
             }
             boolean isUnwrapped = result == target
                     && arguments.length == 1
                     && arguments[0] instanceof Class<?> wanted
                     && wanted.isInstance(proxy);
             return isUnwrapped ? proxy : result;
+        }
+
+        /** A transaction can span several loans of such a connection, so they need one proxy. */
+        @SuppressWarnings("ReferenceEquality") // one connection
+        private synchronized Connection observeSingle(Connection connection) {
+            Connection known = single;
+            if (!(known instanceof DriverConnections.Observed observed)
+                    || observed.observedConnection() != connection) {
+                known = observer.connections().observeSingle(connection);
+                single = known;
+            }
+            return known;
         }
 
         private void sharePoolWith(Object proxy) {

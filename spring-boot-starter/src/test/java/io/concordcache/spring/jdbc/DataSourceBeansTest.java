@@ -208,6 +208,27 @@ class DataSourceBeansTest {
     }
 
     @Test
+    void aTransactionCanSpanSeveralLoansOfASingleConnection() {
+        Shop.application(url)
+                .withBean(
+                        "dataSource",
+                        DataSource.class,
+                        () -> new DriverManagerDataSource(url),
+                        bean -> bean.setPrimary(true))
+                .withBean("single", DataSource.class, () -> new SingleConnectionDataSource(url, true))
+                .run(context -> {
+                    Shop shop = new Shop(context);
+                    DataSource single = context.getBean("single", DataSource.class);
+                    single.getConnection().setAutoCommit(false);
+                    new JdbcTemplate(single).update(Shop.RAISE);
+                    single.getConnection().close();
+                    assertThat(shop.read(price(1))).isEqualTo(10);
+                    single.getConnection().commit();
+                    shop.awaitHit(price(1), 12);
+                });
+    }
+
+    @Test
     @Tag("system")
     void copyWorksAndIsSeen() throws IOException {
         String postgresql = SharedServers.take(Database.POSTGRESQL).createDatabase();
