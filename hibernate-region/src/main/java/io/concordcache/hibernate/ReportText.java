@@ -67,6 +67,9 @@ final class ReportText {
                 + counts("misses", role.misses())
                 + counts("clears", report.clears(role))
                 + counts("unverified hits", report.unverifiedHits(role))
+                + report.unknownInputs(role).stream()
+                        .map(input -> "\n  unknown input: " + input)
+                        .collect(Collectors.joining())
                 + role.remedy().map(remedy -> "\n  remedy: " + remedy).orElse("");
     }
 

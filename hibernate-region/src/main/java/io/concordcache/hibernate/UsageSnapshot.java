@@ -19,6 +19,7 @@ final class UsageSnapshot {
     private final List<RoleUse> roles;
     private final Map<RoleClears.Key, Long> clears;
     private final Map<List<String>, Map<String, Long>> unverified = new HashMap<>();
+    private final Map<List<String>, List<String>> unknownInputs = new HashMap<>();
     private final List<String> oversizedReads = new ArrayList<>();
     private final Set<String> neverAsked;
     private final boolean isTrial;
@@ -32,6 +33,7 @@ final class UsageSnapshot {
             oversizedReads.addAll(region.oversizedReads());
             for (RoleUse use : region.roleUses()) {
                 uses.add(use);
+                unknownInputs.put(keyOf(use), region.counters().of(use.role()).unknownInputs());
                 if (isTrial) {
                     unverified.put(keyOf(use), region.counters().of(use.role()).unverifiedHits(use));
                 }
@@ -64,6 +66,11 @@ final class UsageSnapshot {
 
     Map<String, Long> unverifiedHits(RoleUse role) {
         return unverified.getOrDefault(keyOf(role), Map.of());
+    }
+
+    /** Returns the inputs of the role's SQL that have prevented caching. */
+    List<String> unknownInputs(RoleUse role) {
+        return unknownInputs.getOrDefault(keyOf(role), List.of());
     }
 
     /** Returns a sentence for each bound that a read has exceeded. */

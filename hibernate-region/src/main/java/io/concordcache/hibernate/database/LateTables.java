@@ -89,10 +89,6 @@ public final class LateTables {
         }
     }
 
-    /** Has nothing left to find, because the catalog has all relations. */
-    public void lookForUnmappedSources(
-            String sql, SharedSessionContractImplementor session, BooleanSupplier mayUseSession) {}
-
     /**
      * Follows a select that has succeeded on the database, which proves that its names exist. One that the catalog does not show even now is invisible,
      * and no longer counts as a missing view.

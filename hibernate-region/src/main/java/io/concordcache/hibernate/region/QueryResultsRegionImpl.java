@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.transaction.ReadView;
@@ -21,6 +22,7 @@ import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheImplementor;
@@ -62,9 +64,14 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query == null || query.key() == null) {
             return MissReason.BYPASSED_KEY;
         }
-        if (!tag.isAvailable()) {
+        InputAnalysis analysis = context().database().inputs();
+        if (!tag.isAvailable() || analysis == null) {
             return tag.missReason();
         }
+        if (analysis.ofQuery(query.statement().getSqlString()).unknown() instanceof String input) {
+            return lookups.onUnknownInput(input);
+        }
+        query.setSpaces(analysis.spacesOf(query.statement()));
         if (!context().database().visibility().isSharedQuery(query.statement())) {
             return MissReason.BYPASSED_VISIBILITY;
         }
@@ -154,6 +161,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             }
             return null;
         }
+        if (query != null && hasFurtherSpaces(query) && !isUpToDate(result, query, session)) {
+            lookups.miss(query.staleReason());
+            return null;
+        }
         if (sampler != null && query != null && sampler.isDue(lookups)) {
             if (!isUpToDate(result, query, session)) {
                 lookups.miss(query.staleReason());
@@ -212,7 +223,6 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         Bytes bytes = writer().encoder().encode(name, tag.get(), value);
         if (bytes != null && isComplete) {
-            context().database().unseenWrites().onCachedQuery(TimestampsRegionImpl.tablesOf(query));
             if (session.getFactory().getCache().getTimestampsCache().getRegion()
                     instanceof TimestampsRegionImpl timestamps) {
                 timestamps.onCachedQuery(query);
@@ -239,6 +249,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         return session.getFactory().getCache().getTimestampsCache().getRegion()
                         instanceof TimestampsRegionImpl timestamps
                 && TimestampsRegionImpl.spacesOf(query).stream().anyMatch(timestamps::isUncommitted);
+    }
+
+    /** Hibernate checks only the spaces that it knows. */
+    private static boolean hasFurtherSpaces(SessionReads.Query query) {
+        Set<String> known = query.statement().getAffectedTableNames();
+        return query.spaces().size() > (known == null ? 0 : known.size());
     }
 
     private static boolean isLarge(Object result) {

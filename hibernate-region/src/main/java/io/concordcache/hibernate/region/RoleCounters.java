@@ -6,15 +6,24 @@ import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Counts how the lookups of one role or query region were served. Thread-safe; counting a hit takes no lock. */
 public final class RoleCounters {
+    private static final Logger LOG = LoggerFactory.getLogger(RoleCounters.class);
+    private static final int MAX_UNKNOWN_INPUTS = 20;
+
     private final String role;
+    private final Set<String> unknownInputs = ConcurrentHashMap.newKeySet();
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteHits = new LongAdder();
     /** Returns null until the region is open. */
@@ -109,6 +118,19 @@ public final class RoleCounters {
             misses.merge(MissReason.ABSENT, -1L, Long::sum);
             miss(MissReason.LOCKED);
         }
+    }
+
+    /** Records an input that prevents caching, and returns the reason for the miss. */
+    public MissReason onUnknownInput(String input) {
+        if (!unknownInputs.contains(input) && unknownInputs.size() < MAX_UNKNOWN_INPUTS && unknownInputs.add(input)) {
+            LOG.info("The database answers for {} if the SQL uses {}", role, input);
+        }
+        return MissReason.BYPASSED_UNKNOWN_INPUT;
+    }
+
+    /** Returns the first inputs that have prevented caching, in order. */
+    public List<String> unknownInputs() {
+        return unknownInputs.stream().sorted().toList();
     }
 
     /** Counts a hit that was compared with the database, whatever the result. */

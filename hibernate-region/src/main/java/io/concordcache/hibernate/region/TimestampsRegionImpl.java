@@ -169,8 +169,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     }
 
     static Set<String> tablesOf(SessionReads.@Nullable Query query) {
-        Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
-        return tables == null ? Set.of() : tables;
+        return query == null ? Set.of() : query.spaces();
     }
 
     static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {

@@ -253,9 +253,6 @@ public final class StatementInvalidator implements StatementListener {
                 () -> SelectPolicy.allowsCatalog(context.database(), execution.getSession(), query);
         context.database()
                 .lateTables()
-                .lookForUnmappedSources(query.getSqlString(), execution.getSession(), mayUseSession);
-        context.database()
-                .lateTables()
                 .beforeRead(query.getAffectedTableNames(), execution.getSession(), mayUseSession);
         if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());

@@ -35,6 +35,7 @@ public final class SessionReads {
         private final @Nullable JdbcParameterBindings parameters;
         private final @Nullable Limit limit;
         private @Nullable Map<RegionHandle, Budget> budgets;
+        private Set<String> spaces = Set.of();
         private @Nullable Object refusedResult;
         private @Nullable Long servedResultTime;
         private int loads;
@@ -112,6 +113,15 @@ public final class SessionReads {
 
         public JdbcOperationQuery statement() {
             return statement;
+        }
+
+        /** Returns the query spaces whose changes outdate the result. They are empty until the query cache has admitted the query. */
+        public Set<String> spaces() {
+            return spaces;
+        }
+
+        public void setSpaces(Set<String> spaces) {
+            this.spaces = spaces;
         }
 
         public ColumnSnapshots snapshots() {

@@ -124,8 +124,10 @@ public final class HitVerifier implements HitSampler {
         if (!query.isRepeatable()) {
             return skip(hit, UnverifiedReason.VARYING_RESULT);
         }
-        Set<String> spaces = query.statement.getAffectedTableNames();
-        query.sample = take(session, hit, new Sample.Result(spaces == null ? Set.of() : Set.copyOf(spaces)));
+        Set<String> spaces = Objects.requireNonNull(
+                        TransactionSync.of(session).reads().query())
+                .spaces();
+        query.sample = take(session, hit, new Sample.Result(Set.copyOf(spaces)));
         query.beganEmpty = session.getPersistenceContextInternal().getNumberOfManagedEntities() == 0;
         return query.sample != null || settings.isTrial();
     }

@@ -59,6 +59,16 @@ class MappingRemediesTest extends RemedyFixture {
         assertCured(entity(), this::read);
     }
 
+    @Test
+    @Follows(MissReason.BYPASSED_UNKNOWN_INPUT)
+    void leaveOutTheClock() {
+        deploy(Product.class);
+        assertAdvised(QUERIES, () -> query("select id from Parent where id = :id and year(current_date) > 2000", true));
+        logged(QUERIES, "current_date");
+
+        assertCured(QUERIES, () -> query("select id from Parent where id = :id", true));
+    }
+
     @Entity(name = "Parent")
     static class Ticket {
         @Id

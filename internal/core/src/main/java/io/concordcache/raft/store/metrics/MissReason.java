@@ -62,6 +62,8 @@ public enum MissReason {
             "This instance only invalidates. Switch invalidate-only off once all instances use Concord with the same mapping."),
     BYPASSED_MAPPING(
             "The mapping or query cannot be cached, or the database was not identified. If that continues, follow the warning in the log."),
+    BYPASSED_UNKNOWN_INPUT(
+            "The SQL has an input that no write announces, such as the clock. The application's log and CacheReport name it. Pass it as a parameter, map its table, or do not cache this."),
     BYPASSED_VISIBILITY(
             "Sessions may see different rows, as with row-level security. If that continues, follow the warning in the log."),
     BYPASSED_KEY(

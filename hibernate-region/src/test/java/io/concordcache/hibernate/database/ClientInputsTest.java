@@ -1,0 +1,12 @@
+package io.concordcache.hibernate.database;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@Tag("one-version")
+class ClientInputsTest extends H2InputsTest {
+    @Override
+    boolean isClient() {
+        return true;
+    }
+}

@@ -1,0 +1,116 @@
+package io.concordcache.hibernate.database;
+
+import static io.concordcache.hibernate.database.Uncached.assertNotCached;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.database.ViewEntities.Book;
+import io.concordcache.hibernate.database.ViewEntities.Visitor;
+import io.concordcache.hibernate.sql.BuiltInNames;
+import io.concordcache.hibernate.stress.Database;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PostgresqlInputsTest extends ServerInputsContract {
+    @Override
+    Database database() {
+        return Database.POSTGRESQL;
+    }
+
+    @Override
+    List<String> functions() {
+        return List.of(
+                "create function twice(n int) returns int language plpgsql immutable as 'begin execute ''select 1''; return 2 * n; end'",
+                "create function member_id() returns int language sql stable as $$ select " + setting() + " $$",
+                "create function prices(s bigint) returns setof int language sql stable as 'select price from book where shelf = s'",
+                """
+                create function worth(s bigint) returns bigint language plpgsql as $$
+                declare total numeric(9, 0); n int;
+                begin
+                  select sum(p), count(*) into total, n from prices(s) as t(p);
+                  if (n = 0) then raise exception 'shelf % is empty', s; end if;
+                  return total;
+                end $$""",
+                "create function visit() returns int language sql as 'update visitor set visits = visits + 1 returning 1'");
+    }
+
+    @Override
+    String setting() {
+        return "cast(current_setting('app.org') as int)";
+    }
+
+    @Override
+    String assignment(int value) {
+        return "set local app.org = " + value;
+    }
+
+    @Test
+    void aViewFollowsTheFunctionOfAnOperator() {
+        sql(
+                "create function plus_worth(bigint, bigint) returns bigint language sql stable as 'select $1 + worth($2)'",
+                "create operator ### (function = plus_worth, leftarg = bigint, rightarg = bigint)",
+                "create view added as select id ### id as total, now from shelf, (select date '2020-01-01' + interval '1 day' as now) d");
+        openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
+
+        assertFollowsBook(nativeQuery("select total from added"), 4, 8);
+    }
+
+    @Test
+    void aWriteThroughAViewThatReadsItsTableTwiceReachesTheOtherRows() {
+        sql("create view ranked as select id, price from book where price >= (select max(price) from book)");
+        openBoth(Map.of(), InputEntities.Ranked.class, Book.class);
+        execute("update book set price = 2");
+        var first = find(InputEntities.Ranked.class, 1, each -> each.price);
+        assertCaches(first, 2);
+
+        write(session -> session.find(InputEntities.Ranked.class, 2L).price = 5);
+
+        assertThat(reader.<Object>fromTransaction(first::apply)).isNull();
+    }
+
+    @Test
+    void hiddenUsesOfTheClockPreventCaching() {
+        sql("create function since(t timestamptz default now()) returns int language sql stable as 'select 1'");
+        open(Map.of(), Book.class);
+
+        assertNotCached(reader, nativeQuery("select since()"), 1, "the function now");
+        assertNotCached(
+                reader, nativeQuery("select count(*) from book where cast('now' as date) is not null"), 2, "'now'");
+        assertNotCached(
+                reader,
+                nativeQuery("select distinct on (shelf) age(t) * 0 from book, (select date '2020-01-01' t) d"),
+                "0 secs",
+                "age");
+    }
+
+    @Test
+    void rowLevelSecurityAppliesInsideAFunction() {
+        sql(
+                "create table secret (id int)",
+                "insert into secret values (1), (2)",
+                "alter table secret enable row level security, force row level security",
+                "create policy own on secret using (id = " + setting() + ")",
+                "create function secrets() returns bigint language sql stable as 'select sum(id) from secret'");
+        open(Map.of(), InputEntities.Secretive.class);
+
+        for (int member : List.of(1, 1, 2)) {
+            Object total = reader.fromTransaction(session -> {
+                execute(session, assignment(member));
+                return session.find(InputEntities.Secretive.class, 1L).total;
+            });
+            assertThat(total).isEqualTo((long) member);
+        }
+    }
+
+    @Test
+    void noFunctionThatCountsAsPureIsVolatile() {
+        String names = DatabaseServer.select(
+                url,
+                "select string_agg(distinct proname, ' ') from pg_proc where provolatile = 'v' and pronamespace = 'pg_catalog'::regnamespace");
+
+        assertThat(Stream.of(names.split(" ")).filter(name -> BuiltInNames.isPure(name, true)))
+                .isEmpty();
+    }
+}
