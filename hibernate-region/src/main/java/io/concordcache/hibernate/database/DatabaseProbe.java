@@ -248,7 +248,7 @@ public final class DatabaseProbe {
                     && database.getDatabaseMajorVersion() >= PostgresqlSystemCatalog.FIRST_VERSION) {
                 SearchPath path = visibility.isEnabled() ? SearchPath.of(connection) : null;
                 visibility.start(path);
-                return known.readAll(connection, each -> new PostgresqlSystemCatalog(each, path));
+                return known.readAll(connection, each -> new PostgresqlSystemCatalog(each, path, hiddenTriggers));
             }
             if (product.equals("MySQL") || product.equals("MariaDB")) {
                 return known.readAll(connection, each -> new MysqlCatalog(each, hiddenTriggers));

@@ -36,21 +36,19 @@ public record DatabaseSchema(
     /** Stands for all columns of a table. */
     public static final String ANY_COLUMN = "*";
 
+    /** Stands for the columns that a write assigns, where the database may not keep the new values. Any further change has a plan of its own. */
+    static final String WRITTEN_COLUMNS = "=";
+
     /**
      * Further facts about a table.
      *
      * @param setOnInsert the columns in which an insert may store other values than it was given
      * @param setOnUpdate the same for an update
-     * @param hidesTriggers whether the application may not see the table's triggers
      * @param schemas those in which a search path can find it; empty if its name is qualified
      * @param indexed the sets of columns with which an index begins
      */
     public record Traits(
-            Set<String> setOnInsert,
-            Set<String> setOnUpdate,
-            boolean hidesTriggers,
-            Set<String> schemas,
-            Set<Set<String>> indexed) {}
+            Set<String> setOnInsert, Set<String> setOnUpdate, Set<String> schemas, Set<Set<String>> indexed) {}
 
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
         this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), Map.of(), null);

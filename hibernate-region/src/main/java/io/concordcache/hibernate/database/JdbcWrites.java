@@ -21,21 +21,6 @@ import org.slf4j.LoggerFactory;
 /** Reads which writes and calls have further effects on other databases than PostgreSQL and MySQL. Also reads their views and synonyms. */
 final class JdbcWrites {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcWrites.class);
-    private static final String ANY_EVENT = "INSERT UPDATE DELETE";
-
-    /** By product. Each selects the schema and the name of the tables with triggers, and the events if it can tell them. */
-    private static final Map<String, String> TRIGGERS = Map.of(
-            "H2",
-            "select EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE, EVENT_MANIPULATION from INFORMATION_SCHEMA.TRIGGERS",
-            "Apache Derby",
-            "select s.schemaname, t.tablename from sys.systriggers g, sys.systables t, sys.sysschemas s where g.tableid = t.tableid and t.schemaid = s.schemaid",
-            "SQLite",
-            "select null, tbl_name from sqlite_master where type = 'trigger'",
-            "Oracle",
-            "select table_owner, table_name, triggering_event from all_triggers where status = 'ENABLED' and table_name is not null"
-                    + " and table_owner not in (select username from all_users where oracle_maintained = 'Y')",
-            "Microsoft SQL Server",
-            "select object_schema_name(parent_id), object_name(parent_id) from sys.triggers where parent_class = 1 and is_disabled = 0");
 
     private static final String ORACLE_USERS = "(select username from all_users where oracle_maintained = 'N')";
 
@@ -112,17 +97,27 @@ final class JdbcWrites {
             found.addOwnSchema(table.qualifier());
         }
         views.forEach(found::addView);
-        if (!readsTriggers(connection, product, found)) {
+        List<Trigger> triggers = JdbcTriggers.read(connection, product);
+        if (triggers == null) {
             relations.forEach(table -> found.addHiddenTriggers(table.name()));
+        } else {
+            triggers.forEach(found::addTrigger);
         }
         if (product.equals("H2")) {
+            Set<String> writing = new HashSet<>();
             Connections.forEachRow(connection, H2_ROUTINES, List.of(), row -> {
                 String java = row.getString(2);
                 boolean isImmutable = "YES".equals(row.getString(3));
                 boolean isHarmless = isImmutable || (java != null && !java.contains("Connection"));
                 found.addRoutine(row.getString(1), isHarmless ? "" : null);
                 found.reads().addFunction(null, row.getString(1), isImmutable ? "" : null);
+                if (!isHarmless) {
+                    writing.add(row.getString(1));
+                }
             });
+            if (!writing.isEmpty()) {
+                JdbcTriggers.readCallsOfH2(connection, writing).forEach(found::addTrigger);
+            }
         }
         return found;
     }
@@ -144,28 +139,5 @@ final class JdbcWrites {
             }
         }
         return views;
-    }
-
-    private static boolean readsTriggers(Connection connection, String product, WriteCatalogBuilder found)
-            throws SQLException {
-        String sql = TRIGGERS.get(product);
-        if (sql == null) {
-            return false;
-        }
-        String catalog = connection.getCatalog();
-        try {
-            Connections.forEachRow(
-                    connection,
-                    sql,
-                    List.of(),
-                    row -> found.addTrigger(
-                            new TableName(catalog, row.getString(1), row.getString(2)),
-                            row.getMetaData().getColumnCount() > 2 ? row.getString(3) : ANY_EVENT,
-                            null));
-            return true;
-        } catch (SQLException e) {
-            LOG.debug("Cannot read the triggers", e);
-            return false;
-        }
     }
 }

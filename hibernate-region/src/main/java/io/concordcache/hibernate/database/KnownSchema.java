@@ -25,6 +25,7 @@ final class KnownSchema {
     private final RowVisibility visibility;
     private final PossibleViews possibleViews;
     private final OtherDatabases others = new OtherDatabases();
+    private final Set<String> withHiddenTriggers = new TreeSet<>();
     private final Set<String> withUnreadableTriggers = new TreeSet<>();
 
     /** The schema in which every table is unknown. */
@@ -120,13 +121,6 @@ final class KnownSchema {
         InputAnalysis analysis = new InputAnalysis(mapping, found, factory);
         ViewGraph graph = analysis.views();
         RoleTraits traits = new RoleTraits(found, mapping, graph, factory);
-        if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
-            LOG.warn(
-                    "Commits do not cache what they write to the tables {}, and the next reader loads it, because MySQL hides whether a trigger changes it."
-                            + " To save that select, grant the TRIGGER privilege on them, or set {}hidden-triggers=ignore if none does",
-                    traits.tablesWithHiddenTriggers(),
-                    RegionSettings.PREFIX);
-        }
         warnOfUnreadableTriggers(found.writes());
         roles = traits;
         views = graph;
@@ -137,6 +131,14 @@ final class KnownSchema {
     }
 
     private void warnOfUnreadableTriggers(@Nullable WriteCatalog writes) {
+        if (writes != null && withHiddenTriggers.addAll(writes.tablesWithHiddenTriggers())) {
+            LOG.warn(
+                    "Each write to {} tables, such as {}, clears the second-level cache, because the database does not show whether they have triggers."
+                            + " On MySQL, run GRANT TRIGGER ON <database>.* TO <user>. If no trigger changes cached data, you can set {}hidden-triggers=ignore",
+                    withHiddenTriggers.size(),
+                    withHiddenTriggers.stream().limit(5).toList(),
+                    RegionSettings.PREFIX);
+        }
         if (writes != null && withUnreadableTriggers.addAll(writes.tablesWithUnreadableTriggers())) {
             LOG.warn(
                     "A write that fires a trigger of the tables {} clears the second-level cache, because the trigger's source is hidden, is not SQL, or runs dynamic SQL."

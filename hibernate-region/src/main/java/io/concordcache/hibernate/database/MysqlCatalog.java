@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
@@ -24,7 +23,7 @@ import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code information_schema} of MySQL or MariaDB, with up to nine statements for each database that has mapped tables or cascades into them. Results
+ * Reads the {@code information_schema} of MySQL or MariaDB, with up to eight statements for each database that has mapped tables or cascades into them. Results
  * are joined here, because MariaDB's views have no indexes.
  */
 final class MysqlCatalog implements Catalog {
@@ -36,11 +35,6 @@ final class MysqlCatalog implements Catalog {
             select table_name, column_name, data_type, character_maximum_length, numeric_precision, numeric_scale,
                    datetime_precision, collation_name, is_nullable, column_default, extra
             from information_schema.columns where table_schema = ? and table_name""";
-
-    /** A trigger cannot write its own table, so only one that runs before the write can change the row. */
-    private static final String TRIGGERS = """
-            select event_object_table, event_manipulation, action_statement from information_schema.triggers
-            where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
 
     private static final String INDEXES = """
             select table_name, s.* from information_schema.statistics s
@@ -132,25 +126,13 @@ final class MysqlCatalog implements Catalog {
     private void describeDatabase(String database, Map<String, TableDescription> tables) throws SQLException {
         query(TABLES, database, tables, (table, row) -> {
             table.exists = true;
-            boolean isView = row.getString(3).equals("VIEW");
-            table.hidesTriggers |= !isView
-                    && !isMariadb
-                    && hiddenTriggers == DatabaseSettings.Handling.RESPECT
-                    && !grants.showsTriggers(fold(row.getString(2)), fold(row.getString(1)));
-            if (isView || table.hidesTriggers) {
+            if (row.getString(3).equals("VIEW")) {
                 table.addUnknownTriggers();
             }
         });
         tables.values().removeIf(table -> !table.exists || !table.needsColumns);
         query(COLUMNS, database, tables, this::addColumn);
         query(INDEXES, database, tables, MysqlCatalog::addIndexColumn);
-        query(TRIGGERS, database, tables, (table, row) -> {
-            for (MutationType event : List.of(MutationType.INSERT, MutationType.UPDATE)) {
-                if (row.getString(2).contains(event.name())) {
-                    table.addTrigger(event, TriggerBody.of(row.getString(3), SqlSyntax.MYSQL));
-                }
-            }
-        });
     }
 
     /** @param sql selects the table's name first, and ends with that column */

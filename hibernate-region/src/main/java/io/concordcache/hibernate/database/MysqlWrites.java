@@ -19,7 +19,7 @@ final class MysqlWrites {
     private static final String VIEWS =
             "select table_name, view_definition from information_schema.views where table_schema = ?";
     private static final String TRIGGERS =
-            "select event_object_table, event_manipulation, action_statement from information_schema.triggers where event_object_schema = ?";
+            "select event_object_table, event_manipulation, action_statement, action_timing from information_schema.triggers where event_object_schema = ?";
     private static final String ROUTINES =
             "select routine_name, routine_definition, sql_data_access, sql_mode, is_deterministic from information_schema.routines where routine_schema = ?";
 
@@ -80,12 +80,16 @@ final class MysqlWrites {
             });
             views.forEach(hidden -> found.addView(new TableName(database, null, hidden), null));
         }
-        Connections.forEachRow(
-                connection,
-                TRIGGERS,
-                name,
-                row -> found.addTrigger(
-                        new TableName(database, null, row.getString(1)), row.getString(2), source(row.getString(3))));
+        Connections.forEachRow(connection, TRIGGERS, name, row -> {
+            // A trigger cannot update its own table.
+            Trigger.Timing timing =
+                    row.getString(4).equals("BEFORE") ? Trigger.Timing.BEFORE_ROW : Trigger.Timing.OTHER;
+            found.addTrigger(new Trigger(
+                    new TableName(database, null, row.getString(1)),
+                    row.getString(2),
+                    timing,
+                    source(row.getString(3))));
+        });
         Connections.forEachRow(connection, ROUTINES, name, row -> {
             // In Oracle's mode, a call needs no keyword.
             String source = String.valueOf(row.getString(4)).contains("ORACLE") ? null : source(row.getString(2));

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.SqlNames;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code pg_catalog} with at most nine statements, which need no privileges and run on a standby. */
+/** Reads {@code pg_catalog} with at most seven statements, which need no privileges and run on a standby. */
 final class PostgresqlSystemCatalog implements Catalog {
     static final int FIRST_VERSION = 12;
 
@@ -42,25 +41,6 @@ final class PostgresqlSystemCatalog implements Catalog {
             join pg_catalog.pg_type t on t.oid = a.atttypid
             join pg_catalog.pg_proc p on p.oid = t.typoutput
             left join pg_catalog.pg_collation o on o.oid = a.attcollation
-            """;
-
-    /**
-     * Triggers and rules, with whether an insert and an update fire them. The bits of {@code tgtype} are 1 for each row, 2 before, 4 insert and 16 update.
-     * An update that moves a row to another partition inserts it there.
-     */
-    private static final String TRIGGERS = """
-            with recursive tree(position, id, is_part) as (
-                select w.position, w.id::oid, false from unnest(?::int[], ?::bigint[]) w(position, id)
-                union select tree.position, i.inhrelid, true from tree join pg_catalog.pg_inherits i on i.inhparent = tree.id)
-            select tree.position, g.tgtype & 4 > 0, g.tgtype & 16 > 0 or (is_part and g.tgtype & 4 > 0),
-                   case when l.lanname = 'plpgsql' then p.prosrc end, g.tgtype & 3 = 3
-            from tree
-            join pg_catalog.pg_trigger g on g.tgrelid = tree.id and not g.tgisinternal and g.tgenabled in ('O', 'A')
-            join pg_catalog.pg_proc p on p.oid = g.tgfoid and p.proname <> 'concord_record_change'
-            join pg_catalog.pg_language l on l.oid = p.prolang
-            union
-            select tree.position, r.ev_type = '3', r.ev_type = '2', null, false
-            from tree join pg_catalog.pg_rewrite r on r.ev_class = tree.id and r.ev_enabled in ('O', 'A') and not is_part
             """;
 
     /** A partial index serves each search by equality if it only leaves out the nulls of its first column. */
@@ -140,12 +120,15 @@ final class PostgresqlSystemCatalog implements Catalog {
 
     private final Connection connection;
     private final @Nullable SearchPath path;
+    private final DatabaseSettings.Handling hiddenTriggers;
     private final Map<String, String> mappedNames = new HashMap<>();
     private final Set<String> schemas = new HashSet<>();
     private @Nullable Map<TableName, List<Link>> links;
 
     /** @param path that of the pool's connections; null if each tenant may have its own */
-    PostgresqlSystemCatalog(Connection connection, @Nullable SearchPath path) {
+    PostgresqlSystemCatalog(
+            Connection connection, @Nullable SearchPath path, DatabaseSettings.Handling hiddenTriggers) {
+        this.hiddenTriggers = hiddenTriggers;
         this.connection = connection;
         this.path = path;
     }
@@ -197,7 +180,6 @@ final class PostgresqlSystemCatalog implements Catalog {
                     connection.createArrayOf(
                             "int8", detailed.stream().map(Relation::oid).toArray()));
             Connections.forEachRow(connection, COLUMNS, ids, row -> addColumn(descriptions.get(row.getInt(1)), row));
-            Connections.forEachRow(connection, TRIGGERS, ids, row -> addTrigger(descriptions.get(row.getInt(1)), row));
             Connections.forEachRow(
                     connection,
                     INDEXES,
@@ -237,21 +219,9 @@ final class PostgresqlSystemCatalog implements Catalog {
         }
     }
 
-    private static void addTrigger(TableDescription table, ResultSet row) throws SQLException {
-        TriggerBody body = row.getBoolean(5)
-                ? TriggerBody.of(row.getString(4), SqlSyntax.POSTGRESQL)
-                : TriggerBody.ofOther(row.getString(4));
-        if (row.getBoolean(2)) {
-            table.addTrigger(MutationType.INSERT, body);
-        }
-        if (row.getBoolean(3)) {
-            table.addTrigger(MutationType.UPDATE, body);
-        }
-    }
-
     @Override
     public WriteCatalogBuilder writes(Set<String> namespaces) throws SQLException {
-        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.POSTGRESQL, DatabaseSettings.Handling.RESPECT);
+        WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.POSTGRESQL, hiddenTriggers);
         Stream.concat(schemas.stream(), namespaces.stream()).forEach(found::addOwnSchema);
         PostgresqlWrites.read(connection, this::mappedName, found);
         return found;

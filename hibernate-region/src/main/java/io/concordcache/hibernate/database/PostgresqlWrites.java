@@ -10,8 +10,9 @@ import java.util.function.UnaryOperator;
 /** Reads what PostgreSQL does in answer to writes and calls, and what its views and functions read, with one statement that needs no privileges. */
 final class PostgresqlWrites {
     /**
-     * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink}. An update that moves a row to another partition
-     * deletes and inserts it. The bits of {@code tgtype} are 4 for insert, 8 delete, 16 update and 32 truncate.
+     * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink} and triggers. The common compiled triggers
+     * get a source with the same effect. An update that moves a row to another partition deletes and inserts it. The bits of {@code tgtype} are 1 for each
+     * row, 2 before, 4 insert, 8 delete, 16 update, 32 truncate and 64 instead of.
      *
      * <p>The inputs of a view come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
      * A table counts as often as the view names it, but not its entry for permissions.
@@ -38,20 +39,32 @@ final class PostgresqlWrites {
               from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
             select 'relation', nspname, relname, null::text, null::text from relation
             union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
-            union all select 'routine', '', proname, null, source from routine where prorettype <> 'pg_catalog.trigger'::regtype
-            union all select 'trigger', c.nspname, c.relname,
+            union all select 'routine', '', proname, case when provolatile <> 'v' then body end, source from routine where prorettype <> 'pg_catalog.trigger'::regtype
+            union all select case g.tgtype & 67 when 3 then 'BEFORE_ROW' when 1 then 'AFTER_ROW' when 65 then 'INSTEAD' else 'OTHER' end, c.nspname, c.relname,
                 concat(case when g.tgtype & 4 > 0 then 'INSERT' end, case when g.tgtype & 8 > 0 then 'DELETE' end,
                   case when g.tgtype & 16 > 0 or (c.relispartition and g.tgtype & 12 > 0) then 'UPDATE' end,
-                  case when g.tgtype & 32 > 0 then 'TRUNCATE' end), p.source
-              from pg_catalog.pg_trigger g join relation c on c.oid = g.tgrelid join routine p on p.oid = g.tgfoid
+                  case when g.tgtype & 32 > 0 then 'TRUNCATE' end),
+                case when p.body is not null then p.body
+                     when f.prosrc in ('moddatetime', 'insert_username', 'tsvector_update_trigger_byid', 'tsvector_update_trigger_bycolumn') and g.tgnargs > 0
+                       then format('new.%I := null', convert_from(substring(g.tgargs for position(decode('00', 'hex') in g.tgargs) - 1), getdatabaseencoding()))
+                     when f.prosrc in ('suppress_redundant_updates_trigger', 'check_primary_key', 'lo_manage', 'triggered_change_notification') then '' end
+              from pg_catalog.pg_trigger g join relation c on c.oid = g.tgrelid
+              join pg_catalog.pg_proc f on f.oid = g.tgfoid and f.proname <> 'concord_record_change' left join routine p on p.oid = f.oid
               where not g.tgisinternal and g.tgenabled <> 'D'
-            union all select 'trigger', c.nspname, c.relname, case r.ev_type when '2' then 'UPDATE' when '3' then 'INSERT' else 'DELETE' end,
+            union all select 'INSTEAD', c.nspname, c.relname, case r.ev_type when '2' then 'UPDATE' when '3' then 'INSERT' else 'DELETE' end,
                 substring(pg_get_ruledef(r.oid) from '[[:space:]]DO[[:space:]](.*)')
               from pg_catalog.pg_rewrite r join relation c on c.oid = r.ev_class where r.ev_type <> '1' and r.ev_enabled <> 'D'
-            union all select 'trigger', c.nspname, c.relname, 'INSERT', p.source
-              from pg_catalog.pg_attrdef a join relation c on c.oid = a.adrelid
-              join pg_catalog.pg_depend d on d.classid = 'pg_catalog.pg_attrdef'::regclass and d.objid = a.oid and d.refclassid = 'pg_catalog.pg_proc'::regclass
-              join routine p on p.oid = d.refobjid and p.source is distinct from ''
+            union all select distinct 'OTHER'::text, c.nspname, c.relname, u.events, format('select %I()', p.proname)
+              from (select tableoid, oid, adrelid, 'INSERT'::text from pg_catalog.pg_attrdef
+                union all select tableoid, oid, conrelid, 'INSERT UPDATE' from pg_catalog.pg_constraint where contype = 'c'
+                union all select k.tableoid, k.oid, a.attrelid, 'INSERT UPDATE'
+                  from pg_catalog.pg_constraint k join pg_catalog.pg_attribute a on a.atttypid = k.contypid and k.contypid <> 0
+                union all select tableoid, oid, tgrelid, 'INSERT UPDATE DELETE' from pg_catalog.pg_trigger where tgqual is not null) u(class, id, relation, events)
+              join relation c on c.oid = u.relation
+              join pg_catalog.pg_depend d on d.classid = u.class and d.objid = u.id
+              left join pg_catalog.pg_operator o on d.refclassid = o.tableoid and o.oid = d.refobjid
+              join routine p on p.oid = case when d.refclassid = 'pg_catalog.pg_proc'::regclass then d.refobjid else o.oprcode::oid end
+              where p.prorettype <> 'pg_catalog.trigger'::regtype and p.source is distinct from ''
             union all select 'function', case when proconfig::text ~ 'search_path' then null else '' end, proname, null,
                 case when provolatile = 'i' or proname = 'unaccent' then '' else body end
                   || coalesce(E'\\n; select ' || pg_get_expr(proargdefaults, 0), '')
@@ -83,9 +96,17 @@ final class PostgresqlWrites {
                     found.addOwnSchema(schema);
                     found.reads().addToPath(schema);
                 }
-                case "routine" -> found.addRoutine(name, row.getString(5));
+                case "routine" -> {
+                    if (row.getString(4) == null) {
+                        found.addRoutine(name, row.getString(5));
+                    } else {
+                        found.addReadingRoutine(name, row.getString(4));
+                    }
+                }
                 case "function" -> found.reads().addFunction(schema, name, row.getString(5));
-                case "trigger" -> found.addTrigger(table, row.getString(4), row.getString(5));
+                case "BEFORE_ROW", "AFTER_ROW", "INSTEAD", "OTHER" ->
+                    found.addTrigger(new Trigger(
+                            table, row.getString(4), Trigger.Timing.valueOf(row.getString(1)), row.getString(5)));
                 case "view" ->
                     found.addInputs(
                             table,

@@ -2,7 +2,6 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.CacheMapping;
-import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeyEquality;
 import io.concordcache.hibernate.mapping.Role;
@@ -13,8 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
@@ -25,8 +22,6 @@ public final class RoleTraits {
     private final Map<Role, KeyEquality> keys = new HashMap<>();
     private final Set<Role> setOnInsert = new HashSet<>();
     private final Set<Role> setOnUpdate = new HashSet<>();
-    private final Set<Role> onlyAssumed = new HashSet<>();
-    private final Set<String> withHiddenTriggers = new TreeSet<>();
     private final Set<Role> onWrittenViews = new HashSet<>();
 
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
@@ -57,17 +52,6 @@ public final class RoleTraits {
                 row, table.setOnUpdate(), entity.isVersioned() ? List.of() : entity.getUpdateGeneratedProperties())) {
             setOnUpdate.add(row.role());
         }
-        if (table.hidesTriggers()) {
-            withHiddenTriggers.add(row.table());
-            if (!missesChange(
-                    row,
-                    table.setOnUpdate().stream()
-                            .filter(column -> !column.equals(DatabaseSchema.ANY_COLUMN))
-                            .collect(Collectors.toSet()),
-                    List.of())) {
-                onlyAssumed.add(row.role());
-            }
-        }
     }
 
     private static boolean missesChange(Dependency row, Set<String> changed, List<? extends ModelPart> readBack) {
@@ -75,7 +59,9 @@ public final class RoleTraits {
         readBack.forEach(part -> part.forEachSelectable(
                 (index, column) -> missed.remove(SqlNames.normalize(column.getSelectionExpression()))));
         return missed.stream()
-                .anyMatch(column -> column.equals(DatabaseSchema.ANY_COLUMN) || row.readsAll(Set.of(column)));
+                .anyMatch(column -> column.equals(DatabaseSchema.ANY_COLUMN)
+                        || column.equals(DatabaseSchema.WRITTEN_COLUMNS)
+                        || row.readsAll(Set.of(column)));
     }
 
     public KeyEquality keyEquality(Role role) {
@@ -87,18 +73,13 @@ public final class RoleTraits {
         return (event == MutationType.INSERT ? setOnInsert : setOnUpdate).contains(role);
     }
 
-    /** Returns whether an update must invalidate a natural id that it leaves unchanged. A trigger that is only assumed does not justify clearing the role. */
+    /** Returns whether an update must invalidate a natural id that it leaves unchanged. */
     public boolean mayChangeKey(Role role) {
-        return setOnUpdate.contains(role)
-                && !(onlyAssumed.contains(role) && keyEquality(role).collation() == Collation.LOOSE);
+        return setOnUpdate.contains(role);
     }
 
     /** Returns whether the role reads a view of a table that the application maps, or reaches by a cascade. */
     public boolean readsWrittenView(Role role) {
         return !onWrittenViews.isEmpty() && onWrittenViews.contains(role);
-    }
-
-    Set<String> tablesWithHiddenTriggers() {
-        return withHiddenTriggers;
     }
 }

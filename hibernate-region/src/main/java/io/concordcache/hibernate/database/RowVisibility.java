@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
@@ -235,7 +236,9 @@ public final class RowVisibility {
             Connection connection = ConnectionObserver.connectionForOwnSql(session);
             SearchPath path = SearchPath.of(connection);
             if (!path.user().equals(Objects.requireNonNull(poolPath).user()) && !users.contains(path.user())) {
-                restrictedForUsers.addAll(new PostgresqlSystemCatalog(connection, path).restrictedForCurrentRole());
+                restrictedForUsers.addAll(
+                        new PostgresqlSystemCatalog(connection, path, DatabaseSettings.Handling.RESPECT)
+                                .restrictedForCurrentRole());
                 refresh();
                 users.add(path.user());
             }

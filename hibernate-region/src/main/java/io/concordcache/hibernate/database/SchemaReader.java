@@ -8,6 +8,7 @@ import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.mapping.View;
+import io.concordcache.hibernate.sql.SqlWrite;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.boot.model.naming.Identifier;
@@ -118,7 +120,7 @@ final class SchemaReader {
         for (TableName table : found.tablesWithTriggers()) {
             readCascadesInto(table);
         }
-        return found.build().withCascades(Set.copyOf(cascades));
+        return found.build(table -> mapping.table(table).rowKey()).withCascades(Set.copyOf(cascades));
     }
 
     private DatabaseSchema merge(DatabaseSchema known, Map<String, TableDescription> found) throws SQLException {
@@ -133,9 +135,20 @@ final class SchemaReader {
             if (!table.isOutsidePath) {
                 unknown.remove(name);
             }
+        });
+        Set<String> restricted = new HashSet<>(known.restricted());
+        restricted.addAll(catalog.restricted());
+        WriteCatalogBuilder reread =
+                known.writes() == null || !unknown.equals(known.unknownTables()) ? readWrites(known.writes()) : null;
+        Map<String, View> views = reread == null ? known.views() : followInputs(reread, unknown);
+        List<Cascade> intoMapped = List.copyOf(cascades);
+        WriteCatalog writes = reread == null ? Objects.requireNonNull(known.writes()) : withTriggeredCascades(reread);
+        found.forEach((name, table) -> {
             if (!mapping.table(name).isPhysical()) {
                 return;
             }
+            table.addTriggers(
+                    writes.assignedBy(name, SqlWrite.Type.INSERT), writes.assignedBy(name, SqlWrite.Type.UPDATE));
             table.columns.forEach((column, type) -> columns.put(name + "." + column, type));
             table.defaulted.forEach(column -> defaulted.add(name + "." + column));
             computed.put(name, table.computed());
@@ -146,13 +159,6 @@ final class SchemaReader {
                 unreadable.remove(name);
             }
         });
-        Set<String> restricted = new HashSet<>(known.restricted());
-        restricted.addAll(catalog.restricted());
-        WriteCatalogBuilder reread =
-                known.writes() == null || !unknown.equals(known.unknownTables()) ? readWrites(known.writes()) : null;
-        Map<String, View> views = reread == null ? known.views() : followInputs(reread, unknown);
-        List<Cascade> intoMapped = List.copyOf(cascades);
-        WriteCatalog writes = reread == null ? known.writes() : withTriggeredCascades(reread);
         return new DatabaseSchema(
                 intoMapped, columns, unknown, defaulted, computed, unreadable, traits, restricted, views, writes);
     }

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate.database;
 
-import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.util.HashMap;
@@ -31,7 +30,6 @@ final class TableDescription {
     boolean isOutsidePath;
 
     boolean isUnreadable;
-    boolean hidesTriggers;
 
     private final Set<String> setOnInsert = new HashSet<>();
     private final Set<String> setOnUpdate = new HashSet<>();
@@ -69,15 +67,23 @@ final class TableDescription {
                 .map(last -> Set.copyOf(index.headMap(last + 1).values()));
     }
 
-    void addTrigger(MutationType event, TriggerBody body) {
-        (event == MutationType.INSERT ? setOnInsert : setOnUpdate).addAll(body.reachable());
-        (event == MutationType.INSERT ? defaulted : updated).addAll(body.assigned());
+    /** Adds what the triggers set in a written row, once the columns are known. */
+    void addTriggers(Set<String> onInsert, Set<String> onUpdate) {
+        setOnInsert.addAll(union(onInsert, named(onInsert)));
+        setOnUpdate.addAll(onUpdate);
+        updated.addAll(named(onUpdate));
+    }
+
+    private Set<String> named(Set<String> assigned) {
+        Set<String> named = new HashSet<>(assigned.contains(DatabaseSchema.ANY_COLUMN) ? columns.keySet() : assigned);
+        named.remove(DatabaseSchema.WRITTEN_COLUMNS);
+        return named;
     }
 
     /** Records that any write may store something else, as one through a view does. */
     void addUnknownTriggers() {
-        addTrigger(MutationType.INSERT, TriggerBody.UNKNOWN);
-        addTrigger(MutationType.UPDATE, TriggerBody.UNKNOWN);
+        setOnInsert.add(DatabaseSchema.ANY_COLUMN);
+        setOnUpdate.add(DatabaseSchema.ANY_COLUMN);
     }
 
     Set<String> computed() {
@@ -91,7 +97,6 @@ final class TableDescription {
         return new DatabaseSchema.Traits(
                 union(setOnInsert, derived),
                 union(union(setOnUpdate, updated), derived),
-                hidesTriggers,
                 Set.copyOf(schemas),
                 indexed());
     }

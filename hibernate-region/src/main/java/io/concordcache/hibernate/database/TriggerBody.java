@@ -1,135 +1,99 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a trigger does to the row that fires it.
- *
- * @param reachable all columns that it may change
- * @param assigned those that it evidently assigns
- */
-record TriggerBody(Set<String> reachable, Set<String> assigned) {
-    static final TriggerBody UNKNOWN = new TriggerBody(Set.of(DatabaseSchema.ANY_COLUMN), Set.of());
-
+/** Finds what a trigger that runs before a row is written does to that row, which it can change only through its variables or its result. */
+final class TriggerBody {
     private static final List<String> BEFORE_ASSIGNMENT = List.of("begin", "then", "else", "loop", "set");
-    private static final List<String> WRITES = List.of("update", "merge", "delete", "truncate", "execute", "call");
-    private static final Set<String> HARMLESS_CALLS = Set.of(
-            "values",
-            "if",
-            "elsif",
-            "and",
-            "or",
-            "not",
-            "in",
-            "exists",
-            "row",
-            "cast",
-            "coalesce",
-            "nullif",
-            "now",
-            "clock_timestamp",
-            "nextval",
-            "current_setting",
-            "txid_current",
-            "gen_random_uuid",
-            "to_json",
-            "to_jsonb",
-            "row_to_json",
-            "json_build_object",
-            "jsonb_build_object",
-            "hstore",
-            "pg_notify");
+    private static final List<String> BEFORE_TARGETS = List.of("into", "strict", "for", "foreach");
+    private static final List<String> PLAIN_RESULTS = List.of("new", "old", "null", "coalesce");
+
+    private TriggerBody() {}
 
     /**
-     * Examines a trigger that runs before a row is written, and so can change it only through {@code NEW} or its result.
+     * Returns the normalized columns that it may assign, with {@link DatabaseSchema#ANY_COLUMN} or {@link DatabaseSchema#WRITTEN_COLUMNS} if they apply.
      *
      * @param source in PL/pgSQL or MySQL's language; null if it is not available
      */
-    static TriggerBody of(@Nullable String source, SqlSyntax syntax) {
-        if (source == null) {
-            return UNKNOWN;
+    static Set<String> assignedBy(@Nullable String source, SqlSyntax syntax) {
+        SqlText text = SqlText.of(Objects.toString(source, ""), syntax);
+        if (source == null || !text.isReadable()) {
+            return Set.of(DatabaseSchema.ANY_COLUMN);
         }
-        SqlText text = SqlText.of(source, syntax);
-        Set<String> named = text.union(code -> fields(code, any -> true));
-        Set<String> assigned = text.union(code -> fields(code, row -> isAssigned(code, row)));
-        if (syntax == SqlSyntax.MYSQL) {
+        Set<String> columns = text.union(code -> assignedBy(code, syntax));
+        if (syntax == SqlSyntax.MYSQL && source.indexOf('\'') >= 0) {
             // Its catalog may drop the escapes of quotes, so that code seems to be in a string.
-            SqlTokens guess = SqlText.guess(source);
-            named.addAll(fields(guess, any -> true));
-            assigned.addAll(fields(guess, row -> isAssigned(guess, row)));
-        }
-        return new TriggerBody(text.may(TriggerBody::usesWholeRow) ? UNKNOWN.reachable : named, assigned);
-    }
-
-    /** Examines another trigger in PL/pgSQL, which leaves the row alone if it only inserts rows, as an audit trail does. */
-    static TriggerBody ofOther(@Nullable String source) {
-        return source != null && SqlText.of(source, SqlSyntax.POSTGRESQL).must(TriggerBody::onlyInserts)
-                ? new TriggerBody(Set.of(), Set.of())
-                : UNKNOWN;
-    }
-
-    private static boolean usesWholeRow(SqlTokens code) {
-        for (int i = 0; i < code.size(); i++) {
-            boolean isOtherResult = code.is(i, "return") && !returnsNewRow(code, i);
-            if (isOtherResult || (isNewRow(code, i) && !hasField(code, i) && !returnsNewRow(code, i - 1))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** @param filter takes the index of {@code NEW} */
-    private static Set<String> fields(SqlTokens code, IntPredicate filter) {
-        Set<String> columns = new HashSet<>();
-        for (int i = 0; i < code.size(); i++) {
-            if (isNewRow(code, i) && hasField(code, i) && filter.test(i)) {
-                columns.add(SqlNames.normalize(code.text(i + 2)));
-            }
+            Set<String> guessed = assignedBy(SqlText.guess(source), syntax);
+            guessed.remove(DatabaseSchema.ANY_COLUMN);
+            columns.addAll(guessed);
         }
         return columns;
     }
 
-    private static boolean isNewRow(SqlTokens code, int index) {
-        return code.isName(index) && code.name(index).equalsIgnoreCase("new");
+    private static Set<String> assignedBy(SqlTokens code, SqlSyntax syntax) {
+        Set<String> columns = new HashSet<>();
+        int nextTarget = -1;
+        boolean isInCall = false;
+        boolean isInResult = false;
+        for (int i = 0; i < code.size(); i++) {
+            boolean isTarget = i == nextTarget;
+            if (code.isAny(i, BEFORE_TARGETS)) {
+                nextTarget = i + 1;
+            } else if (isTarget && code.is(endOfVariable(code, i), ',')) {
+                nextTarget = endOfVariable(code, i) + 1;
+            }
+            if (isRow(code, i) && (isTarget || isInCall || isAssigned(code, i))) {
+                boolean isField = code.is(i + 1, '.') && code.isName(i + 2);
+                columns.add(isField ? SqlNames.normalize(code.text(i + 2)) : DatabaseSchema.ANY_COLUMN);
+            }
+            if (isInResult && !code.is(i, "new") && !code.is(i, SqlTokens.Kind.SYMBOL)) {
+                columns.add(code.isAny(i, PLAIN_RESULTS) ? DatabaseSchema.WRITTEN_COLUMNS : DatabaseSchema.ANY_COLUMN);
+            }
+            isInCall = (isInCall || mayAssignArguments(code, i, syntax)) && !code.is(i, ';');
+            isInResult = (isInResult || code.is(i, "return")) && !code.is(i, ';');
+        }
+        return columns;
     }
 
-    private static boolean hasField(SqlTokens code, int row) {
-        return code.is(row + 1, '.') && code.isName(row + 2);
+    /** The old row counts too, because the trigger may return it. */
+    private static boolean isRow(SqlTokens code, int at) {
+        return code.isName(at)
+                && (code.name(at).equalsIgnoreCase("new") || code.name(at).equalsIgnoreCase("old"));
     }
 
-    private static boolean returnsNewRow(SqlTokens code, int index) {
-        return code.is(index, "return") && code.is(index + 1, "new") && code.is(index + 2, ';');
+    /** A variable may be followed by subscripts and further fields. */
+    private static int endOfVariable(SqlTokens code, int at) {
+        int end = at + 1;
+        while (code.is(end, '[') || (code.is(end, '.') && code.isName(end + 1) && !isRow(code, end + 1))) {
+            end = code.is(end, '[') ? code.skip(end) : end + 2;
+        }
+        return end;
     }
 
     private static boolean isAssigned(SqlTokens code, int row) {
-        return (code.is(row - 1, ';') || code.is(row - 1, ',') || code.isAny(row - 1, BEFORE_ASSIGNMENT))
-                && code.is(code.is(row + 3, ':') ? row + 4 : row + 3, '=');
+        int end = endOfVariable(code, row);
+        boolean mayBeginStatement =
+                code.is(row - 1, ';') || code.is(row - 1, ',') || code.isAny(row - 1, BEFORE_ASSIGNMENT);
+        return (code.is(end, ':') && code.is(end + 1, '=')) || (mayBeginStatement && code.is(end, '='));
     }
 
-    private static boolean onlyInserts(SqlTokens code) {
-        int insertedTable = -1;
-        for (int i = 0; i < code.size(); i++) {
-            if (code.is(i, "insert") && code.is(i + 1, "into")) {
-                insertedTable = code.endOfName(i + 2) - 1;
-            }
-            boolean isUnknownCall = code.isName(i)
-                    && code.is(i + 1, '(')
-                    && i != insertedTable
-                    && !HARMLESS_CALLS.contains(code.text(i).toLowerCase(Locale.ROOT));
-            boolean runsBlock = code.is(i, "do") && !code.is(i + 1, "nothing");
-            if (isUnknownCall || runsBlock || code.isAny(i, WRITES)) {
-                return false;
-            }
-        }
-        return true;
+    /** In MariaDB, a function can have output parameters too. */
+    private static boolean mayAssignArguments(SqlTokens code, int at, SqlSyntax syntax) {
+        return code.is(at, "call")
+                || code.is(at, "diagnostics")
+                || (syntax == SqlSyntax.MYSQL
+                        && code.isName(at)
+                        && code.is(at + 1, '(')
+                        && !code.is(at - 1, "into")
+                        && !BuiltInNames.contains(SqlNames.normalize(code.text(at))));
     }
 }

@@ -3,9 +3,13 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlWrite;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +31,10 @@ public record WriteCatalog(
         ReadCatalog reads) {
     /** How a relation differs from an ordinary table. */
     public enum Trait {
-        /** The catalog may omit its triggers, or the tables of this view. */
+        /** The catalog may omit the tables of this view. */
         INCOMPLETE,
+        /** The catalog may omit its triggers. */
+        HIDES_TRIGGERS,
         /** Its engine has no transactions. */
         COMMITS_AT_ONCE
     }
@@ -36,12 +42,16 @@ public record WriteCatalog(
     /**
      * A table or view.
      *
-     * @param triggers includes rules, and defaults that call a function
+     * @param triggers includes rules, and the defaults and constraints that call a function
+     * @param assigned the columns that they set in the written row, which the summaries omit; may have the markers of {@link DatabaseSchema}
+     * @param functions those that a view calls
      * @param sources the relations that a view reads
      * @param relatives the parents, children and partitions of a table
      */
     public record Relation(
             Map<SqlWrite.Type, Set<SqlSummary>> triggers,
+            Map<SqlWrite.Type, Set<String>> assigned,
+            Set<String> functions,
             Set<String> sources,
             Set<String> relatives,
             Set<Trait> traits) {}
@@ -56,12 +66,33 @@ public record WriteCatalog(
         return schemas.contains(schema) && !ownSchemas.contains(schema);
     }
 
+    /** Returns what the triggers of a table and its partitions set in a row that is written. */
+    Set<String> assignedBy(String table, SqlWrite.Type event) {
+        Set<String> columns = new HashSet<>();
+        Set<String> seen = new HashSet<>(Set.of(table));
+        for (Deque<String> due = new ArrayDeque<>(seen); !due.isEmpty(); ) {
+            if (relations.get(due.pop()) instanceof Relation relation) {
+                columns.addAll(relation.assigned.getOrDefault(event, Set.of()));
+                relation.relatives.stream().filter(seen::add).forEach(due::add);
+            }
+        }
+        return columns;
+    }
+
     /** Returns the tables with a trigger that may write anything, in order. */
     List<String> tablesWithUnreadableTriggers() {
+        return namesOf(
+                table -> table.triggers.values().stream().flatMap(Set::stream).anyMatch(SqlSummary::isOpaque));
+    }
+
+    /** Returns the tables whose triggers cannot be listed, in order. */
+    List<String> tablesWithHiddenTriggers() {
+        return namesOf(table -> table.traits.contains(Trait.HIDES_TRIGGERS));
+    }
+
+    private List<String> namesOf(Predicate<Relation> filter) {
         return relations.entrySet().stream()
-                .filter(table -> table.getValue().triggers().values().stream()
-                        .flatMap(Set::stream)
-                        .anyMatch(SqlSummary::isOpaque))
+                .filter(each -> filter.test(each.getValue()))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();

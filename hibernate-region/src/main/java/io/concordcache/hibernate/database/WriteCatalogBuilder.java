@@ -5,17 +5,21 @@ import io.concordcache.hibernate.database.WriteCatalog.Relation;
 import io.concordcache.hibernate.mapping.InputReader;
 import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.OwnRowUpdates;
 import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlWrite;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,7 @@ final class WriteCatalogBuilder {
     private final Map<String, Set<SqlSummary>> routines = new HashMap<>();
     private final Set<String> schemas = new HashSet<>();
     private final Set<String> ownSchemas = new HashSet<>();
-    private final Set<TableName> triggered = new HashSet<>();
+    private final List<Trigger> triggers = new ArrayList<>();
     private final Map<String, SqlSummary> bodies = new HashMap<>();
 
     WriteCatalogBuilder(SqlSyntax syntax, DatabaseSettings.Handling hiddenTriggers) {
@@ -50,6 +54,8 @@ final class WriteCatalogBuilder {
                 SqlNames.normalize(name),
                 _ -> new Relation(
                         new EnumMap<>(SqlWrite.Type.class),
+                        new EnumMap<>(SqlWrite.Type.class),
+                        new HashSet<>(),
                         new HashSet<>(),
                         new HashSet<>(),
                         EnumSet.noneOf(WriteCatalog.Trait.class)));
@@ -72,13 +78,18 @@ final class WriteCatalogBuilder {
     /** Records that the database may not show a table's triggers. */
     void addHiddenTriggers(String table) {
         if (hiddenTriggers == DatabaseSettings.Handling.RESPECT) {
-            addTrait(table, WriteCatalog.Trait.INCOMPLETE);
+            addTrait(table, WriteCatalog.Trait.HIDES_TRIGGERS);
+            assigned(relation(table), SqlWrite.Type.INSERT).add(DatabaseSchema.WRITTEN_COLUMNS);
+            assigned(relation(table), SqlWrite.Type.UPDATE).add(DatabaseSchema.WRITTEN_COLUMNS);
         }
     }
 
     /** Adds a part of what a view reads. */
     void addInputs(TableName view, SqlInputs inputs) {
         inputs.relations().forEach(table -> relation(view.name()).sources().add(table.name()));
+        inputs.functions()
+                .forEach(call ->
+                        relation(view.name()).functions().add(call.function().name()));
         reads.addView(view, inputs);
     }
 
@@ -100,21 +111,10 @@ final class WriteCatalogBuilder {
         reads.addChild(parent, child);
     }
 
-    /**
-     * Adds a trigger. All relations must have been added.
-     *
-     * @param events names each that fires it, in upper case
-     * @param source null if it is hidden, or is not SQL
-     */
-    void addTrigger(TableName table, String events, @Nullable String source) {
-        if (source == null && hiddenTriggers != DatabaseSettings.Handling.RESPECT) {
-            return;
-        }
-        triggered.add(table);
-        for (SqlWrite.Type event : SqlWrite.Type.values()) {
-            if (events.contains(event.name())) {
-                addBody(relation(table.name()).triggers().computeIfAbsent(event, _ -> new HashSet<>()), source);
-            }
+    void addTrigger(Trigger trigger) {
+        triggers.add(trigger);
+        if (trigger.source() instanceof String source) {
+            var _ = summaryOf(source); // for the schemas that it writes
         }
     }
 
@@ -123,12 +123,22 @@ final class WriteCatalogBuilder {
         addBody(routines.computeIfAbsent(SqlNames.normalize(name), _ -> new HashSet<>()), source);
     }
 
+    /** Adds a function in which the database allows no write, except through another function. */
+    void addReadingRoutine(String name, String source) {
+        routines.computeIfAbsent(SqlNames.normalize(name), _ -> new HashSet<>())
+                .add(summaryOf(source).onlyReading());
+    }
+
+    private SqlSummary summaryOf(String source) {
+        return bodies.computeIfAbsent(source, _ -> SqlReader.readBody(source, syntax));
+    }
+
     private void addBody(Set<SqlSummary> all, @Nullable String source) {
         if (source == null) {
             all.add(SqlSummary.OPAQUE);
             return;
         }
-        all.add(bodies.computeIfAbsent(source, _ -> SqlReader.readBody(source, syntax)));
+        all.add(summaryOf(source));
         if (syntax == SqlSyntax.MYSQL && source.indexOf('\'') >= 0) {
             // Its catalog may drop the escapes of quotes, so that code seems to be in a string.
             all.add(SqlSummary.of(SqlReader.guessWrites(source, syntax).stream()
@@ -147,10 +157,71 @@ final class WriteCatalogBuilder {
     }
 
     Set<TableName> tablesWithTriggers() {
-        return triggered;
+        return triggers.stream().map(Trigger::table).collect(Collectors.toSet());
     }
 
-    WriteCatalog build() {
+    /** @param rowKeys returns the columns that identify the rows of a table; none if they are unknown */
+    WriteCatalog build(Function<String, List<String>> rowKeys) {
+        Set<String> updatedByInserts = new HashSet<>();
+        for (Trigger trigger : triggers) {
+            String table = SqlNames.normalize(trigger.table().name());
+            OwnRowUpdates updates = ownRowUpdates(trigger, table, rowKeys.apply(table));
+            resolve(trigger, table, updates);
+            if (updates != null && !updates.columns().isEmpty() && trigger.firesOn(SqlWrite.Type.INSERT)) {
+                updatedByInserts.add(table);
+            }
+        }
+        for (String table : updatedByInserts) {
+            Relation relation = relation(table);
+            code(relation, SqlWrite.Type.INSERT)
+                    .addAll(relation.triggers().getOrDefault(SqlWrite.Type.UPDATE, Set.of()));
+            assigned(relation, SqlWrite.Type.INSERT).addAll(assigned(relation, SqlWrite.Type.UPDATE));
+        }
         return new WriteCatalog(relations, routines, schemas, ownSchemas, Set.of(), reads.build());
+    }
+
+    /** Returns null unless the trigger runs after each row, and has a source. */
+    private @Nullable OwnRowUpdates ownRowUpdates(Trigger trigger, String table, List<String> rowKey) {
+        String source = trigger.source();
+        List<List<String>> keys = syntax == SqlSyntax.SQLITE ? List.of(rowKey, List.of("rowid")) : List.of(rowKey);
+        String schema = SqlNames.normalize(trigger.table().qualifier());
+        return source == null || trigger.timing() != Trigger.Timing.AFTER_ROW
+                ? null
+                : OwnRowUpdates.of(source, syntax, new OwnRowUpdates.Row(schema, table, trigger.variables(), keys));
+    }
+
+    private void resolve(Trigger trigger, String table, @Nullable OwnRowUpdates updates) {
+        String source = updates == null ? trigger.source() : updates.rest();
+        Set<SqlSummary> code = new HashSet<>();
+        if (source != null || hiddenTriggers == DatabaseSettings.Handling.RESPECT) {
+            addBody(code, source);
+        }
+        Set<String> columns = new HashSet<>(updates == null ? Set.of() : updates.columns());
+        if (trigger.timing() == Trigger.Timing.BEFORE_ROW
+                || (trigger.timing() == Trigger.Timing.AFTER_ROW && source == null)) {
+            columns.addAll(TriggerBody.assignedBy(source, syntax));
+        }
+        if (trigger.timing() == Trigger.Timing.INSTEAD || code.stream().anyMatch(body -> mayChange(body, table))) {
+            columns.add(DatabaseSchema.WRITTEN_COLUMNS);
+        }
+        for (SqlWrite.Type event : SqlWrite.Type.values()) {
+            if (trigger.firesOn(event)) {
+                code(relation(table), event).addAll(code);
+                assigned(relation(table), event).addAll(columns);
+            }
+        }
+    }
+
+    private static boolean mayChange(SqlSummary body, String table) {
+        return body.isOpaque()
+                || body.writes().stream().anyMatch(write -> write.table().equals(table));
+    }
+
+    private static Set<SqlSummary> code(Relation relation, SqlWrite.Type event) {
+        return relation.triggers().computeIfAbsent(event, _ -> new HashSet<>());
+    }
+
+    private static Set<String> assigned(Relation relation, SqlWrite.Type event) {
+        return relation.assigned().computeIfAbsent(event, _ -> new HashSet<>());
     }
 }

@@ -47,6 +47,7 @@ public final class SqlReader {
     private final SqlSyntax syntax;
     private final Set<SqlWrite> writes = new LinkedHashSet<>();
     private final Set<String> functions = new HashSet<>();
+    private final Set<String> names = new HashSet<>();
     private final Set<String> procedures = new HashSet<>();
     private final Set<String> temporaryTables = new HashSet<>();
     private final Set<String> droppedTables = new HashSet<>();
@@ -97,6 +98,7 @@ public final class SqlReader {
         return new SqlSummary(
                 List.copyOf(writes),
                 Set.copyOf(functions),
+                Set.copyOf(names),
                 Set.copyOf(procedures),
                 Set.copyOf(temporaryTables),
                 Set.copyOf(droppedTables),
@@ -355,6 +357,8 @@ public final class SqlReader {
                 read.forEach(found);
             } else if (code.isName(i) && code.is(i + 1, '(') && i != table) {
                 functions.add(TableReference.nameAt(code, i));
+            } else if (code.isName(i) && !code.is(i + 1, '.')) {
+                names.add(TableReference.nameAt(code, i));
             }
         }
     }

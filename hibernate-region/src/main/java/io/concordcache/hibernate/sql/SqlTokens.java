@@ -209,6 +209,11 @@ public final class SqlTokens {
         return joined.toString();
     }
 
+    /** Returns the text from the first token to the last, with its spaces and comments. */
+    public String source() {
+        return size == 0 ? "" : sql.substring(start(0), end(size - 1));
+    }
+
     Kind kind(int index) {
         return KINDS[data[(first + index) * WIDTH + 1] & ((1 << KIND_BITS) - 1)];
     }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -20,10 +21,16 @@ final class ValueReader {
             List.of("returning", "return", "order", "limit", "fetch", "option", "log");
     private static final int MAX_DEPTH = 16;
 
+    private record Field(String column) {}
+
     /** The offsets of the parameters in the text; none if their positions are uncertain. */
     private final int[] parameters;
 
-    ValueReader(SqlTokens script) {
+    private final Set<String> rows;
+
+    /** @param rows the variables that hold the row of a trigger */
+    ValueReader(SqlTokens script, Set<String> rows) {
+        this.rows = rows;
         int[] marks =
                 IntStream.range(0, script.size()).filter(i -> script.is(i, '?')).toArray();
         // PostgreSQL's driver takes ?? for an operator, and H2 and SQLite can number and name parameters.
@@ -35,16 +42,24 @@ final class ValueReader {
                 : Arrays.stream(marks).map(script::start).toArray();
     }
 
+    /** Returns the value that stands for a column of a trigger's row. It is only compared, and never becomes a key. */
+    static SqlValue field(String column) {
+        return new SqlValue.Literal(new Field(column));
+    }
+
     private static boolean isNamedParameter(SqlTokens script, int at) {
         return (script.is(at, '$') || (script.is(at, ':') && !script.is(at - 1, ':')))
                 && script.touchesNext(at)
                 && !script.is(at + 1, SqlTokens.Kind.SYMBOL);
     }
 
-    /** Returns null unless the tokens are a parameter or a plain literal. */
+    /** Returns null unless the tokens are a parameter, a plain literal, or a column of a trigger's row. */
     @Nullable
     SqlValue valueOf(SqlTokens expression) {
         SqlTokens value = withoutCast(expression);
+        if (value.size() == 3 && value.endOfName(0) == 3 && rows.contains(TableReference.nameAt(value, 0))) {
+            return field(TableReference.nameAt(value, 2));
+        }
         boolean isNegative = value.is(0, '-');
         int last = isNegative ? 1 : 0;
         if (value.size() != last + 1) {

@@ -31,7 +31,12 @@ final class WriteReader {
     private final ValueReader values;
 
     WriteReader(SqlTokens script) {
-        values = new ValueReader(script);
+        this(script, Set.of());
+    }
+
+    /** @param rows the variables that hold the row of a trigger */
+    WriteReader(SqlTokens script, Set<String> rows) {
+        values = new ValueReader(script, rows);
     }
 
     /**

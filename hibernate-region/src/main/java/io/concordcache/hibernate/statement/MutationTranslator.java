@@ -78,8 +78,11 @@ final class MutationTranslator {
                 : List.of(update, insert(entity, written, rows.example().with(assigned)));
     }
 
-    private RowWrite insert(EntityRow entity, Set<String> written, RowValues assigned) {
+    private RowWrite insert(EntityRow entity, Set<String> written, RowValues given) {
+        Set<String> replaced = replacedByInsert();
+        RowValues assigned = given.filter(column -> !replaced.contains(column));
         Set<String> opaque = new HashSet<>(written);
+        opaque.addAll(replaced);
         opaque.addAll(entity.idColumns());
         entity.attributes().forEach((column, attribute) -> {
             if (!attribute.isInserted() && !table.isJoinColumn(column)) {
@@ -133,7 +136,8 @@ final class MutationTranslator {
                         table.name(),
                         MutationType.UPDATE,
                         Stream.concat(joinColumns.stream(), computed.stream()).collect(Collectors.toSet()));
-        RowValues assigned = assigned();
+        Set<String> replaced = change.type() == MutationType.INSERT ? replacedByInsert() : Set.copyOf(computed);
+        RowValues assigned = assigned().filter(column -> !replaced.contains(column));
         Set<String> opaque = new HashSet<>(
                 bound == null || change.type() == MutationType.INSERT
                         ? table.columns()
@@ -185,6 +189,18 @@ final class MutationTranslator {
                 : schema.computed().getOrDefault(table.name(), Set.of()).stream()
                         .filter(column -> !table.rowKey().contains(column))
                         .toList();
+    }
+
+    /** Returns the mapped columns in which an insert may store other values than it was given. */
+    private Set<String> replacedByInsert() {
+        DatabaseSchema schema = context.database().schema();
+        DatabaseSchema.Traits traits = schema == null ? null : schema.traits().get(table.name());
+        return traits == null || traits.setOnInsert().isEmpty()
+                ? Set.of()
+                : traits.setOnInsert().stream()
+                        .filter(column -> table.columns().contains(column)
+                                && !table.rowKey().contains(column))
+                        .collect(Collectors.toSet());
     }
 
     private boolean hasDefault(String column) {

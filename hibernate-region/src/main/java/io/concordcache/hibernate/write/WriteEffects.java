@@ -135,6 +135,20 @@ final class WriteEffects {
             }
         }
         code.procedures().forEach(this::call);
+        if (catalog != null) {
+            code.names().forEach(name -> read(name, catalog));
+        }
+    }
+
+    /** Runs the functions of a view, and of the views below it. */
+    private void read(String name, WriteCatalog catalog) {
+        WriteCatalog.Relation view = catalog.relation("", name);
+        if (view != null && seen.add(name)) {
+            view.functions()
+                    .forEach(each ->
+                            catalog.routines().getOrDefault(each, Set.of()).forEach(this::run));
+            view.sources().forEach(each -> read(each, catalog));
+        }
     }
 
     /** Unlike a function or a trigger, a procedure can control the transaction. */
@@ -197,6 +211,7 @@ final class WriteEffects {
 
     private void followRelation(Step step, WriteCatalog.Relation relation) {
         SqlWrite write = step.write;
+        isOpaque |= relation.traits().contains(WriteCatalog.Trait.HIDES_TRIGGERS);
         if (!step.isReported) {
             isOpaque |= relation.traits().contains(WriteCatalog.Trait.INCOMPLETE);
             if (relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE)) {

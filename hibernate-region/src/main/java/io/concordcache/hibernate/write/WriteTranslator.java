@@ -91,6 +91,7 @@ public final class WriteTranslator {
         return new SqlSummary(
                 List.of(),
                 Set.of(),
+                Set.of(),
                 statement.procedures(),
                 statement.temporaryTables(),
                 statement.droppedTables(),

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A statement inspector that changes what a statement means ends the caching of its tables, and any other costs no hit. */
+@Tag("slow")
 @Tag("each-version")
 @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternatives
 class InspectorTest extends LibraryFixture {

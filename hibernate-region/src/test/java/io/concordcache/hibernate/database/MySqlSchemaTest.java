@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.raft.log.LogLines;
@@ -32,13 +33,29 @@ class MySqlSchemaTest extends MariaDbSchemaTest {
     }
 
     @Test
+    void aHiddenTriggerMayWriteAnotherTable() {
+        admin(
+                NOTE,
+                FOLDER,
+                "insert into folder values (1)",
+                "create trigger audit after insert on note for each row delete from folder",
+                "revoke trigger on * from clerk");
+        open(Note.class, Folder.class);
+        assertThat(find(Folder.class, 1L)).isNotNull();
+
+        insert();
+
+        assertThat(find(Folder.class, 1L)).isNull();
+    }
+
+    @Test
     void hiddenTriggersAreAssumedUntilARoleShowsThem() {
         admin(NOTE, "revoke trigger on * from clerk");
         try (LogLines log = new LogLines("io.concordcache")) {
             open(Note.class);
             assertThat(insert()).isFalse();
             assertThat(log.all())
-                    .filteredOn(line -> line.contains("TRIGGER privilege"))
+                    .filteredOn(line -> line.contains("GRANT TRIGGER"))
                     .hasSize(1);
         }
 

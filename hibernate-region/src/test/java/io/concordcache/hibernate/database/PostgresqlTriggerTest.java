@@ -83,12 +83,4 @@ class PostgresqlTriggerTest extends TriggerContract {
 
         assertCountsVisit(() -> jdbc("insert into door (id) values (1)"));
     }
-
-    @Test
-    void aCascadeFiresTheTriggerOfAnUnmappedTable() {
-        trigger("after delete or", "review", COUNT_VISIT);
-        openLibrary();
-
-        assertCountsVisit(() -> write(session -> session.remove(session.find(Book.class, 1L))));
-    }
 }

@@ -3,11 +3,13 @@ package io.concordcache.hibernate.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.mapping.SqlSources;
+import io.concordcache.hibernate.sql.OwnRowUpdates;
 import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,38 +48,55 @@ class SqlTextTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            begin if new.a = 1 then NEW."B" := 2; end if; return new; end | a b
+            begin if new.a = 1 then NEW."B" := 2; end if; return new; end | b
+            begin select x, y into strict v.w, new.a from t where z = new.b; end | a
+            begin if new.a > 0 then call p(1, new.b); end if; new.c[1] = new.d; end | b c
+            begin new.a := row(new.*) is distinct from old; return coalesce(new, old); end | a =
+            declare r alias for new; begin return new; end                | *
+            begin old.a := 1; return old; end                             | a =
             begin select 1 into new.a; return new; end                    | a
             begin new := f(new); return new; end                          | *
-            begin return old; end                                         | *
+            begin return r; end                                           | *
             set new.a = 1, new.`b` = 2                                    | a b
             begin new.a := 'a new return'; return new; end                | a
             begin new.a := 'unterminated; return new; end                 | *
             """)
     void theColumnsThatATriggerCanChange(String source, String columns) {
-        assertThat(TriggerBody.of(source, SqlSyntax.POSTGRESQL).reachable())
-                .containsExactlyInAnyOrder(columns.split(" "));
+        assertThat(TriggerBody.assignedBy(source, SqlSyntax.POSTGRESQL)).containsExactlyInAnyOrder(columns.split(" "));
     }
 
     @Test
     void aMysqlTriggerChangesTheColumnsBetweenQuotesThatLostTheirEscapes() {
-        assertThat(TriggerBody.of("set new.a = 'it's', new.b = 'it's'", SqlSyntax.MYSQL)
-                        .reachable())
+        assertThat(TriggerBody.assignedBy("set new.a = 'it's', new.b = 'it's'", SqlSyntax.MYSQL))
                 .containsExactlyInAnyOrder("a", "b");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            begin insert into app.log(a) values (now(), 'update') on conflict do nothing; end | true
-            begin insert into log(a) values (f(1)); end                                      | false
-            begin insert into log values (1);update"a" set n = 1; end                        | false
-            begin perform 1 as "it's"; update a set n = 1; perform 1 as "it's"; end          | false
-            begin /* /* */ it's */ update a set n = 1; /* /* */ it's */ end                  | false
-            begin do 'begin update a set n = 1; end'; end                                    | false
-            begin raise 'unterminated; end                                                   | false
+            begin update t set a = f(1) where id = new.id and b > 0; end                          | a | 0
+            if x then UPDATE s.T x SET a = 1, b = 2 WHERE x.id = OLD.id; end if; delete from u    | a b | 1
+            update t set a = 1 where id = new.id; update t set b = 1                              | a | 1
+            update t set a = 1 where id = new.id or b = 1                                         |   | 1
+            update t set a = 1 where id = new.parent                                              |   | 1
+            update t set a = 1 where id in (new.id, 2)                                            |   | 1
+            update t set a = 1 where id = other.id                                                |   | 1
+            update t set id = 1 where id = new.id                                                 |   | 1
+            update audit.t set a = 1 where id = new.id                                            |   | 1
+            update u set a = 1 where id = new.id                                                  |   | 1
             """)
-    void theTriggersThatLeaveTheirRowAlone(String source, boolean isHarmless) {
-        assertThat(TriggerBody.ofOther(source).reachable().isEmpty()).isEqualTo(isHarmless);
+    void theUpdatesOfATriggersOwnRow(String source, String columns, int otherWrites) {
+        OwnRowUpdates updates = ownRowUpdates(source);
+
+        assertThat(updates.columns()).containsExactlyInAnyOrder(columns == null ? new String[0] : columns.split(" "));
+        assertThat(SqlReader.readBody(updates.rest(), SqlSyntax.POSTGRESQL).writes())
+                .hasSize(otherWrites);
+    }
+
+    private static OwnRowUpdates ownRowUpdates(String source) {
+        return OwnRowUpdates.of(
+                source,
+                SqlSyntax.POSTGRESQL,
+                new OwnRowUpdates.Row("s", "t", Set.of("old", "new"), List.of(List.of("id"))));
     }
 
     /** Quadratic work on any of these would take minutes. */
@@ -103,7 +122,8 @@ class SqlTextTest {
             assertThat(SqlSources.relations(
                             SqlText.of(source, SqlSyntax.H2).readings().get(0)))
                     .isNotEmpty();
-            assertThat(TriggerBody.of(source, SqlSyntax.MYSQL).assigned()).isEmpty();
+            assertThat(TriggerBody.assignedBy(source, SqlSyntax.POSTGRESQL)).isSubsetOf("*");
+            assertThat(ownRowUpdates(source).columns()).isEmpty();
         }
     }
 

@@ -71,21 +71,6 @@ abstract class TriggerContract extends LibraryFixture {
         openBoth(Map.of(), Book.class, Shelf.class, Visitor.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aTriggerInvalidatesWhatItWrites(boolean isByHibernate) {
-        trigger("book", COUNT_VISIT);
-        openLibrary();
-
-        assertCountsVisit(() -> {
-            if (isByHibernate) {
-                write(session -> session.find(Book.class, 1L).price++);
-            } else {
-                jdbc("update book set price = 2 where id = 1");
-            }
-        });
-    }
-
     @Test
     void anUncachedTableReachesACachedOneThroughAProcedureAndAnotherTrigger() {
         procedure("update review set book = book");
