@@ -290,8 +290,20 @@ public final class ReadView {
         return isOnReplica() ? Stamp.next(Stamp.ZERO, Stamp.millis(began) - lagMillis()) : began;
     }
 
+    /** Returns whether the application has supplied the connection, and may have begun its transaction without the session. */
+    boolean mayBeInForeignTransaction() {
+        return ConnectionObserver.isProvided(session)
+                && (isImplicit
+                        || (!session.isTransactionInProgress()
+                                && ConnectionObserver.isConnected(session)
+                                && !SessionInternals.isAutoCommit(ConnectionObserver.connectionOf(session))));
+    }
+
     private IsolationRule rule() {
         IsolationRule rule = isolation.rule();
+        if (rule.hasSnapshot() && mayBeInForeignTransaction()) {
+            return IsolationRule.SERIALIZABLE; // its snapshot may have any age
+        }
         return !rule.hasSnapshot() || isImplicit || session.isTransactionInProgress()
                 ? rule
                 : IsolationRule.LATEST_COMMIT;

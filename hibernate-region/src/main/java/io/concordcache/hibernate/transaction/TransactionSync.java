@@ -121,8 +121,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
     public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
         // A savepoint from before the load may undo a trigger's change.
-        boolean mayBeUndone =
-                (pending().exist() && connection().isExposed()) || connection().hasImplicitWrites();
+        boolean mayBeUndone = (pending().exist() && connection().isExposed())
+                || connection().hasImplicitWrites()
+                || view().mayBeInForeignTransaction();
         return !mayBeUndone && reads.sendAfterCommit(value, send);
     }
 

@@ -1,0 +1,67 @@
+package io.concordcache.hibernate.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.stress.Database;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import org.hibernate.Session;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The database's transaction differs from Hibernate's, because a table has none or the application has begun it. */
+@Tag("system")
+class UnusualTransactionsTest extends BankFixture {
+    private DatabaseServer server;
+
+    @BeforeAll
+    void takeServer() throws IOException {
+        server = SharedServers.take(Database.MARIADB);
+    }
+
+    @Override
+    String createDatabase() {
+        return server.createDatabase() + "&transactionIsolation=REPEATABLE-READ";
+    }
+
+    @Test
+    void whatTheTransactionOfASuppliedConnectionRollsBackIsNotCached() throws SQLException {
+        open(Map.of());
+        try (Connection connection = begin("update Account set balance = 7");
+                Session session = node.withOptions().connection(connection).openSession()) {
+            assertThat(balance(session, 1)).isEqualTo(7);
+            connection.rollback();
+        }
+
+        other.inSession(session -> assertThat(balance(session, 1)).isEqualTo(100));
+    }
+
+    @Test
+    void aSuppliedConnectionKeepsItsOlderSnapshotToItself() throws SQLException {
+        openWarm(Map.of());
+        try (Connection connection = begin("select * from Account")) {
+            other.inTransaction(session -> session.find(Account.class, 1L).balance = 7);
+            try (Session session = node.withOptions().connection(connection).openSession()) {
+                assertThat(balance(session, 1)).isEqualTo(100);
+            }
+        }
+
+        assertBalance(7);
+    }
+
+    private Connection begin(String sql) throws SQLException {
+        Connection connection = DriverManager.getConnection(url);
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+        return connection;
+    }
+}
