@@ -48,6 +48,11 @@ public interface DatabaseServer extends AutoCloseable {
     /** Returns the URL of a new, empty database, for its owner {@link #USER}. */
     String createDatabase();
 
+    /** Makes READ COMMITTED the default of new connections, so that a transaction's first read can be a hit. Returns this server. */
+    default DatabaseServer atReadCommitted() {
+        return this;
+    }
+
     /** Returns the superuser's URL of the same database. */
     default String adminUrl(String url) {
         return url.replace("user=" + USER, "user=" + Database.ADMIN);

@@ -25,6 +25,12 @@ final class MysqlServer implements DatabaseServer {
     }
 
     @Override
+    public DatabaseServer atReadCommitted() {
+        DatabaseServer.execute(database.url(address), "set global transaction isolation level read committed");
+        return this;
+    }
+
+    @Override
     public void close() throws IOException {
         process.close();
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * One database server of each kind for all test classes of a JVM, which run one at a time. A test that stops the server,
- * changes its settings or reads its log needs {@link DatabaseServer#start}.
+ * changes its settings or reads its log needs {@link DatabaseServer#start}. All default to READ COMMITTED.
  */
 public final class SharedServers {
     private static final Map<Database, DatabaseServer> STARTED = new EnumMap<>(Database.class);
@@ -36,7 +36,7 @@ public final class SharedServers {
 
     private static DatabaseServer start(Database database) throws IOException {
         Path directory = Files.createTempDirectory("concord-database");
-        DatabaseServer server = DatabaseServer.start(database, directory);
+        DatabaseServer server = DatabaseServer.start(database, directory).atReadCommitted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try {
                 server.close();

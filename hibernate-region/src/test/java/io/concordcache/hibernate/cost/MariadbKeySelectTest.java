@@ -91,6 +91,7 @@ class MariadbKeySelectTest extends FamilyFixture {
     @BeforeEach
     void createDatabase() throws IOException {
         url = SharedServers.take(database()).createDatabase();
+        settings.put("hibernate.connection.isolation", "REPEATABLE_READ");
     }
 
     private void openWarm() {

@@ -68,7 +68,7 @@ abstract class SchemaContract {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        server = DatabaseServer.start(database(), directory);
+        server = DatabaseServer.start(database(), directory).atReadCommitted();
         ownerUrl = server.createDatabase();
         admin("create user clerk");
     }

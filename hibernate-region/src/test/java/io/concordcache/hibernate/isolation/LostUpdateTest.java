@@ -38,8 +38,13 @@ class LostUpdateTest extends WalletFixture {
         server = SharedServers.take(Database.MARIADB);
     }
 
-    private void openWith(String snapshotIsolation, Map<String, ?> extra) {
-        open(server.createDatabase() + "&sessionVariables=innodb_snapshot_isolation=" + snapshotIsolation, extra);
+    private String createDatabase() {
+        return server.createDatabase()
+                + "&transactionIsolation=REPEATABLE-READ&sessionVariables=innodb_snapshot_isolation=ON";
+    }
+
+    private void openWith(Map<String, ?> extra) {
+        open(createDatabase(), extra);
     }
 
     private void deposit() {
@@ -77,7 +82,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void eachKindOfFirstReadFixesTheSnapshot() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         for (Read read : Read.values()) {
             assertRefusedAfter(session -> {}, read);
         }
@@ -126,7 +131,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void aQueryThatReadsNoTableFixesNoSnapshot() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         for (String hql : List.of(
                 "select 1",
                 "select count(*) from Ledger where 1 = 0",
@@ -141,7 +146,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void aVersionDoesNotProtectWhatIsExcludedFromIt() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         node.inTransaction(session -> session.persist(new Counter()));
         warm(session -> session.find(Counter.class, 0L));
 
@@ -156,7 +161,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void onlyTheFirstReadMissesAndTheReportSaysWhy() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         Consumer<Session> page = session -> {
             balance(session);
             EnumSet.complementOf(EnumSet.of(Read.MULTI_LOAD)).forEach(read -> read.in(session));
@@ -186,7 +191,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void aVersionDoesNotProtectAgainstSqlThatKeepsIt() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         warm(session -> session.find(Holder.class, 1L));
 
         assertRefused(
@@ -202,7 +207,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void immutableEntitiesKeepTheirHits() {
-        openWith("ON", Map.of());
+        openWith(Map.of());
         Consumer<Session> read = session -> session.find(Till.class, 1L);
         warm(read);
         warm(Read.FIND::in);
@@ -213,7 +218,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void theTransactionsOwnLevelCounts() {
-        openWith("ON", Map.of("hibernate.connection.isolation", Connection.TRANSACTION_READ_COMMITTED));
+        openWith(Map.of("hibernate.connection.isolation", Connection.TRANSACTION_READ_COMMITTED));
         warm(Read.FIND::in);
         assertThat(selects(Read.FIND::in)).isZero();
 
@@ -229,7 +234,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void aJtaTransactionFixesItsSnapshot() {
-        String url = server.createDatabase() + "&sessionVariables=innodb_snapshot_isolation=ON";
+        String url = createDatabase();
         open(
                 url,
                 Map.of(
@@ -250,7 +255,7 @@ class LostUpdateTest extends WalletFixture {
 
     @Test
     void theSettingRestoresAllHits() {
-        openWith("ON", Map.of("hibernate.cache.concord.isolation", "ignore"));
+        openWith(Map.of("hibernate.cache.concord.isolation", "ignore"));
         warm(Read.FIND::in);
 
         assertThat(selects(Read.FIND::in)).isZero();

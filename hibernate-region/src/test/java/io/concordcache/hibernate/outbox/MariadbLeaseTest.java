@@ -22,6 +22,7 @@ class MariadbLeaseTest extends LeaseContract {
 
     @Override
     void useSnapshotIsolation() {
+        super.useSnapshotIsolation();
         poolConfig.setConnectionInitSql("set innodb_snapshot_isolation = on");
     }
 

@@ -6,7 +6,6 @@ import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 
-/** Its transactions read from snapshots. */
 @Tag("system")
 @Tag("long")
 class MariadbColumnTypesTest extends ColumnTypesContract {

@@ -31,7 +31,8 @@ class LostUpdateTest {
                 url,
                 "create table account (id bigint primary key, balance int, name varchar(255))",
                 "insert into account (id, balance) values (1, 100)");
-        try (HikariDataSource pool = Bank.pool(url + "&sessionVariables=innodb_snapshot_isolation=ON")) {
+        try (HikariDataSource pool = Bank.pool(
+                url + "&transactionIsolation=REPEATABLE-READ&sessionVariables=innodb_snapshot_isolation=ON")) {
             Bank.withSecondLevelCache(pool)
                     .withUserConfiguration(Repositories.class)
                     .run(context -> {
