@@ -7,11 +7,11 @@ import io.concordcache.hibernate.config.MisplacedSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
+import io.concordcache.hibernate.event.LoadedStateRecorder;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.hibernate.event.NestedRefreshListener;
 import io.concordcache.hibernate.event.PlannedWriteListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
-import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.verify.WriteBackCheck;
@@ -66,7 +66,9 @@ public final class ConcordIntegrator implements Integrator {
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory factory) {
-                regions.cacheOf(sessionFactory).completeStartup();
+                SessionFactoryCache cache = regions.cacheOf(sessionFactory);
+                cache.completeStartup();
+                LoadedStateRecorder.install(sessionFactory, cache.values().conversions(), cache.writeBackGuard());
             }
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);
@@ -75,7 +77,6 @@ public final class ConcordIntegrator implements Integrator {
         events.appendListeners(EventType.LOAD, repairs);
         events.prependListeners(EventType.POST_LOAD, repairs);
         events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
-        events.appendListeners(EventType.PRE_UPDATE, new SkippedColumnListener());
         RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
         events.prependListeners(EventType.POST_LOAD, snapshots);
         events.prependListeners(EventType.POST_INSERT, snapshots);
@@ -85,7 +86,6 @@ public final class ConcordIntegrator implements Integrator {
         events.appendListeners(EventType.FLUSH_ENTITY, new PlannedWriteListener());
         WriteBackCheck writeBacks = regions.cacheOf(sessionFactory).writeBackGuard();
         if (writeBacks != null) {
-            events.prependListeners(EventType.PRE_LOAD, writeBacks);
             events.appendListeners(EventType.FLUSH_ENTITY, writeBacks);
         }
         boolean hasNaturalIds =

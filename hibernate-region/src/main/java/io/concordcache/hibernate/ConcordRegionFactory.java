@@ -15,6 +15,7 @@ import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
@@ -93,6 +94,10 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                 registry,
                 ownConnections.providerDecorator(),
                 this::invalidatorOf,
+                session ->
+                        session != null && session.getCacheTransactionSynchronization() instanceof TransactionSync own
+                                ? own.origin().rowRecord()
+                                : null,
                 () -> {
                     wasSchemaReset = true;
                     caches.values().forEach(SessionFactoryCache::clearAfterSchemaReset);

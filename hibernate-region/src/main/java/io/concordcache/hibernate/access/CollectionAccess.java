@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.conversion.RoleConversion;
 import io.concordcache.hibernate.mapping.AutoFilters;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
@@ -38,6 +39,9 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
     private static final int MAX_UNCONFIRMED = 10_000;
 
     private final Set<Bytes> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    /** Null until the mapping is known. */
+    private volatile @Nullable RoleConversion conversion;
 
     <R extends BaseRegion & DomainDataRegion> CollectionAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.COLLECTION, role.getFullPath()), type);
@@ -126,6 +130,48 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
             case PARTIAL -> false;
         };
         return isComplete && (!OmittedFields.existIn(elements) || keepsData(session, key));
+    }
+
+    private RoleConversion conversion() {
+        RoleConversion known = conversion;
+        if (known == null) {
+            known = context()
+                    .values()
+                    .conversions()
+                    .of(context().sessionFactory().getMappingMetamodel().getCollectionDescriptor(role().name()));
+            conversion = known;
+        }
+        return known;
+    }
+
+    @Override
+    boolean isBypassedMapping() {
+        return conversion().isImpossible();
+    }
+
+    @Override
+    @Nullable
+    Object toStored(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        if (!conversion().isNeeded()) {
+            return value;
+        }
+        CollectionPersister role = Objects.requireNonNull(key.collection());
+        PersistentCollection<?> loaded =
+                session.getPersistenceContextInternal().getCollection(new CollectionKey(role, key.id()));
+        return loaded == null
+                ? null
+                : conversion()
+                        .store(
+                                role,
+                                loaded,
+                                value,
+                                TransactionSync.of(session).origin().rowRecord());
+    }
+
+    @Override
+    @Nullable
+    Object toHit(SharedSessionContractImplementor session, RegionKey key, Object stored) {
+        return conversion().restore(stored, null, session);
     }
 
     /** Tests the elements and map keys in the session, because those of the entry may already have lost their fields. */

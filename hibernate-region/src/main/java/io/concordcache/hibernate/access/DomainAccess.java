@@ -133,6 +133,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
         context().checkTenant(session);
         TransactionSync transaction = TransactionSync.of(session);
+        if (isBypassedMapping()) {
+            return MissReason.BYPASSED_MAPPING;
+        }
         if (!storesValues()) {
             return tag.isAvailable() ? MissReason.BYPASSED_VISIBILITY : tag.missReason();
         }
@@ -211,8 +214,24 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return known && !context().database().roles().readsWrittenView(role);
     }
 
+    /** Returns whether the application's types keep the cache from knowing the role's columns. */
+    abstract boolean isBypassedMapping();
+
+    /** Returns what to store of a trusted load, or null if that is unknown. */
+    @Nullable
+    Object toStored(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        return value;
+    }
+
+    /** Returns the hit that gives the current caller what a load would, or null if there is none. */
+    @Nullable
+    Object toHit(SharedSessionContractImplementor session, RegionKey key, Object stored) {
+        return stored;
+    }
+
     private boolean storesValues() {
         return tag.isAvailable()
+                && !isBypassedMapping()
                 && context().database().visibility().isShared(role)
                 && !context().rewrites().cover(role);
     }
@@ -265,11 +284,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             counters.miss(MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
-        Object value = DomainReader.read(this, session, (RegionKey) key);
-        if (value != null) {
-            onRead(session, (RegionKey) key, value);
+        Object stored = DomainReader.read(this, session, (RegionKey) key);
+        Object value = stored == null ? null : toHit(session, (RegionKey) key, stored);
+        if (stored != null && value == null) {
+            counters.miss(MissReason.BYPASSED_UNSAFE_HIT);
+        } else if (stored != null) {
+            onRead(session, (RegionKey) key, stored);
             if (guard != null) {
-                guard.onHit(session, (RegionKey) key, value);
+                guard.onHit(session, (RegionKey) key, stored);
             }
             if (!TransactionSync.of(session).view().hasReadPlainly() && replacesSelect(session, (RegionKey) key)) {
                 TransactionSync.of(session).view().onPlainRead();
@@ -391,7 +413,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
         LoadWriter load = new LoadWriter(region, role, tag.get(), session, bytes(key), isMinimal);
-        Object trusted = mayCache ? value : null;
+        Object trusted = mayCache ? toStored(session, (RegionKey) key, value) : null;
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
             return load.replace(trusted, RowVersions.NONE);

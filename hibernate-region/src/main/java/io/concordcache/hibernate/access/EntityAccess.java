@@ -2,6 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
+import io.concordcache.hibernate.compat.conversion.RoleConversion;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RoleTraits;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /** Caches the state of entities. */
 public final class EntityAccess extends DomainAccess implements EntityDataAccess {
     private final LostCommitEvictor lostCommits;
+
+    /** Null until the mapping is known. */
+    private volatile @Nullable RoleConversion conversion;
 
     <R extends BaseRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.ENTITY, role.getFullPath()), type);
@@ -85,6 +89,38 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             return false;
         }
         return isComplete(entry(key, value));
+    }
+
+    private RoleConversion conversion() {
+        RoleConversion known = conversion;
+        if (known == null) {
+            known = context()
+                    .values()
+                    .conversions()
+                    .of(context().sessionFactory().getMappingMetamodel().getEntityDescriptor(role().name()));
+            conversion = known;
+        }
+        return known;
+    }
+
+    @Override
+    boolean isBypassedMapping() {
+        return conversion().isImpossible();
+    }
+
+    @Override
+    @Nullable
+    Object toHit(SharedSessionContractImplementor session, RegionKey key, Object stored) {
+        RoleConversion conversion = conversion();
+        if (!conversion.isNeeded()) {
+            return stored;
+        }
+        EntityPersister entity = persister(key);
+        if (conversion.convertsNaturalId(entity)
+                && !conversion.keepsNaturalId(entity, entry(key, stored).getDisassembledState(), session)) {
+            TransactionSync.of(session).origin().mark(LoadOrigin.Deviation.NATURAL_ID, role().name());
+        }
+        return conversion.restore(stored, entity, session);
     }
 
     @Override
@@ -286,7 +322,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     private @Nullable Object ifExact(
             SharedSessionContractImplementor session, Object key, @Nullable Object value, MutationType type) {
         DatabaseSchema schema = context().database().schema();
-        if (value == null || schema == null) {
+        if (value == null
+                || schema == null
+                || TransactionSync.of(session).origin().has(LoadOrigin.Deviation.VETO, role().name())) {
             return null;
         }
         RoleTraits traits = context().database().roles();

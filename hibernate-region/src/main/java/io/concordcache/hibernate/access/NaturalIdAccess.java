@@ -1,14 +1,19 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
+import io.concordcache.hibernate.compat.conversion.RoleConversion;
+import io.concordcache.hibernate.compat.event.ListenerObserver;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.io.Serializable;
+import java.util.Arrays;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
@@ -18,6 +23,7 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -28,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /** Caches the mapping from natural ids to entity identifiers. */
 public final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess {
     private static final Logger LOG = LoggerFactory.getLogger(NaturalIdAccess.class);
+
+    /** Null until the mapping is known. */
+    private volatile @Nullable Boolean hasUserType;
 
     <R extends BaseRegion & DomainDataRegion> NaturalIdAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.NATURAL_ID, role.getFullPath()), type);
@@ -70,7 +79,36 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
         boolean isTrusted = entry == null
                 || entry.getStatus() != Status.LOADING
                 || TransactionSync.of(session).origin().trustsEntity(role().name(), loaderSql());
-        return isTrusted && keepsData(session, id);
+        return isTrusted && (entry == null || hasKeyOfRow(session)) && keepsData(session, id);
+    }
+
+    /** Returns whether the natural ids of the session's instances have the keys of their rows. No event lets a stateless session check that. */
+    private boolean hasKeyOfRow(SharedSessionContractImplementor session) {
+        EntityPersister entity = entity(session);
+        return session instanceof EventSource
+                ? !TransactionSync.of(session).origin().has(LoadOrigin.Deviation.NATURAL_ID, role().name())
+                : !context().values().conversions().of(entity).convertsNaturalId(entity)
+                        && !ListenerObserver.interceptsUnseen(session);
+    }
+
+    /** The key of a user type is its value, which may stand for another column for each caller. */
+    @Override
+    boolean isBypassedMapping() {
+        Boolean known = hasUserType;
+        if (known == null) {
+            EntityPersister entity =
+                    context().sessionFactory().getMappingMetamodel().getEntityDescriptor(role().name());
+            known = RoleConversion.naturalIdOf(entity)
+                    .anyMatch(i -> ApplicationCode.readsIn(entity.getPropertyTypes()[i]));
+            if (known) {
+                context()
+                        .warnOnce(
+                                "The natural id of " + role().name()
+                                        + " is read from the database, because the cache cannot tell the column from the value of a user type. Use a converter");
+            }
+            hasUserType = known;
+        }
+        return known;
     }
 
     /** Hibernate caches the id object itself, and not its parts. */
@@ -131,7 +169,12 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     private @Nullable Object ifExact(
             SharedSessionContractImplementor session, Object key, Object id, MutationType type) {
+        Object parts = ((RegionKey) key).parts();
         return ColumnType.mayRound(((RegionKey) key).id())
+                        || ColumnType.mayRound(parts)
+                        || (parts instanceof Object[] columns
+                                && Arrays.stream(columns).anyMatch(ColumnType::isEmpty))
+                        || TransactionSync.of(session).origin().has(LoadOrigin.Deviation.VETO, role().name())
                         || context().database().schema() == null
                         || context().database().roles().isRewritten(role(), type)
                         || !keepsData(session, id)

@@ -44,9 +44,12 @@ final class NaturalIdHitCheck {
         }
         Bytes key = DomainAccess.bytes(
                 access.generateCacheKey(id, root, session.getFactory(), session.getTenantIdentifier()));
-        Object value = access.isReadable(session, key, root)
+        Object stored = access.isReadable(session, key, root)
                 ? access.read(session, key, access.region().prepareRead(key))
                 : null;
+        Object value = stored == null
+                ? null
+                : access.context().values().conversions().of(root).restore(stored, root, session);
         if (value == null) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.codec;
 
+import io.concordcache.hibernate.compat.conversion.Conversions;
+import io.concordcache.hibernate.compat.conversion.RecordedReads;
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.value.Bytes;
@@ -32,6 +34,7 @@ import org.hibernate.cache.spi.entry.StructuredCollectionCacheEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +75,7 @@ public final class ValueCodec {
     private final QueryResultConverter results;
     private final String writer;
     private final RoundTripCheck roundTrips;
+    private final Conversions conversions = new Conversions();
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile @Nullable StandardMarshaller marshaller;
     private volatile @Nullable Marshaller keyMarshaller;
@@ -115,6 +119,11 @@ public final class ValueCodec {
         return roundTrips;
     }
 
+    /** Returns what translates between the entries that Hibernate uses and those that are encoded. */
+    public Conversions conversions() {
+        return conversions;
+    }
+
     /** Returns the marshaller. It is created on first use, when all entities are known. */
     public StandardMarshaller marshaller() {
         StandardMarshaller known = marshaller;
@@ -123,6 +132,7 @@ public final class ValueCodec {
                     "org.hibernate.cache.**",
                     "org.hibernate.type.**",
                     UNFETCHED,
+                    RecordedReads.DRIVER_OBJECT,
                     results.storedClass().getName());
             ClassFilter filter = filters.get().create(patterns, attributeTypes(factory.get()));
             known = MarshalInternals.with(
@@ -188,6 +198,9 @@ public final class ValueCodec {
             }
         } else if (!type.isAssociationType()) {
             into.add(type.getReturnedClass());
+            if (type instanceof BasicType<?> basic && basic.getValueConverter() != null) {
+                into.add(basic.getJdbcJavaType().getJavaTypeClass());
+            }
         }
     }
 

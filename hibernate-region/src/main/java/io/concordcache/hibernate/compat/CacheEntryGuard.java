@@ -125,7 +125,7 @@ public final class CacheEntryGuard implements AbstractEntityPersister.CacheEntry
         return true;
     }
 
-    private CacheEntry placeholder(SharedSessionContractImplementor session) {
+    CacheEntry placeholder(SharedSessionContractImplementor session) {
         return (CacheEntry) new StructuredCacheEntry(entity)
                 .destructure(
                         Map.of(

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.conversion.RowRecord;
 import io.concordcache.hibernate.compat.jdbc.ProviderDecorator;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.reflect.Coupling;
@@ -45,10 +46,13 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDecorators {
 
     private final Function<SessionFactoryImplementor, @Nullable StatementListener> listeners;
+    private final RowRecord.Finder records;
     private final ProcedureObserver procedures;
 
-    private ServiceDecorators(Function<SessionFactoryImplementor, @Nullable StatementListener> listeners) {
+    private ServiceDecorators(
+            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners, RowRecord.Finder records) {
         this.listeners = listeners;
+        this.records = records;
         procedures = new ProcedureObserver(listeners);
     }
 
@@ -63,9 +67,10 @@ public final class ServiceDecorators {
             ServiceRegistryImplementor registry,
             ProviderDecorator connections,
             Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
+            RowRecord.Finder records,
             Runnable afterSchemaReset,
             Runnable afterSchemaGeneration) {
-        ServiceDecorators decorators = new ServiceDecorators(listeners);
+        ServiceDecorators decorators = new ServiceDecorators(listeners, records);
         replace(registry, JdbcServices.class, decorators::decorate);
         replace(registry, ConnectionProvider.class, connections::decorate);
         replace(registry, MultiTenantConnectionProvider.class, connections::decorate);
@@ -177,7 +182,7 @@ public final class ServiceDecorators {
             return result instanceof JdbcValuesMappingProducer producer
                             && Coupling.BUILD_PRODUCER.hasName(method)
                             && listeners.apply((SessionFactoryImplementor) arguments[1]) != null
-                    ? GeneratedSelect.mark(producer, arguments[0])
+                    ? GeneratedSelect.mark(producer, arguments[0], records)
                     : result;
         });
     }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -36,6 +37,7 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
         EntityEntry entry = session.getPersistenceContextInternal().getEntry(event.getEntity());
         if (entry != null
                 && entry.getLoadedState() != null
+                && !transaction.origin().has(LoadOrigin.Deviation.STATE, persister.getRootEntityName())
                 && (isHit || transaction.origin().trustsEntity(persister.getRootEntityName(), null))) {
             RowSnapshot.take(entry, transaction.loadTimestamp());
         }
@@ -46,7 +48,10 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
         if (SessionInternals.sessionOf(event) instanceof EventSource session
                 && mapping.get().needsSnapshots(event.getPersister().getRootEntityName())) {
             SessionLocks locks = TransactionSync.of(session).locks();
-            if (locks.isDeferred()) {
+            if (locks.isDeferred()
+                    && !TransactionSync.of(session)
+                            .origin()
+                            .has(LoadOrigin.Deviation.VETO, event.getPersister().getRootEntityName())) {
                 locks.rows().recordNewRow(event.getPersister().getRootEntityName(), event.getId());
                 locks.rows().settle();
             }

@@ -81,6 +81,17 @@ public record ColumnType(
                 : value != null && !(value instanceof LocalDate) && isOneOf(FRACTIONAL, value);
     }
 
+    /** Returns whether this is text or bytes of length zero. Oracle stores that as null, and so do H2 and MariaDB in modes that can change at any time. */
+    public static boolean isEmpty(@Nullable Object value) {
+        return switch (value) {
+            case String text -> text.isEmpty();
+            case char[] text -> text.length == 0;
+            case byte[] bytes -> bytes.length == 0;
+            case Locale locale -> locale.toString().isEmpty();
+            case null, default -> false;
+        };
+    }
+
     /** Returns what holds for both of two columns with one name. */
     public ColumnType merge(ColumnType other) {
         if (equals(other)) {

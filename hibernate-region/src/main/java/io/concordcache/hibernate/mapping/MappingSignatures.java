@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +47,8 @@ final class MappingSignatures {
                                 entity.getDiscriminatorValue(),
                                 entity.getDiscriminator() == null ? null : describe(entity.getDiscriminator()),
                                 describe(entity.getKey()),
-                                describe(entity.getProperties()),
+                                describe(entity.getProperties())
+                                        + formOf(entity.getProperties().stream().map(Property::getValue)),
                                 Bindings.restrictions(entity),
                                 Bindings.loader(metadata, entity.getLoaderName()))
                         .toString())
@@ -60,7 +62,13 @@ final class MappingSignatures {
                 + Bindings.restrictions(root)
                 + describe(root.getProperties().stream()
                         .filter(Property::isNaturalIdentifier)
-                        .toList());
+                        .toList())
+                + formOf(Bindings.naturalId(root));
+    }
+
+    /** Keeps the entries that have columns apart from those of release 0.7.0, which have what the application's code made of them. */
+    private static String formOf(Stream<Value> values) {
+        return values.anyMatch(value -> ApplicationCode.runsIn(value.getType())) ? " as columns" : "";
     }
 
     String ofCollection(Collection collection) {
@@ -72,7 +80,7 @@ final class MappingSignatures {
                         Bindings.restrictions(collection),
                         Bindings.ordering(collection),
                         Bindings.loader(metadata, collection.getLoaderName()))
-                .toString();
+                + formOf(Bindings.values(collection).skip(1));
     }
 
     private String describe(Table table) {

@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Component;
@@ -174,12 +176,12 @@ public interface WrittenStateCheck {
             return (state, columns) -> false;
         }
         Class<?> declared = type.getReturnedClass();
-        boolean losesEmptyText = DialectInternals.storesEmptyStringAsNull(
-                value.getMetadata().getDatabase().getDialect());
+        Dialect dialect = value.getMetadata().getDatabase().getDialect();
+        boolean keepsEmpty = dialect instanceof PostgreSQLDialect && !DialectInternals.storesEmptyStringAsNull(dialect);
         String name = columnName(value, entity);
         return (state, columns) -> state != null
                 && declared.isInstance(state)
-                && !(losesEmptyText && state.equals(""))
+                && (keepsEmpty || !ColumnType.isEmpty(state))
                 && columns.getOrDefault(name, ColumnType.UNKNOWN).preserves(state);
     }
 

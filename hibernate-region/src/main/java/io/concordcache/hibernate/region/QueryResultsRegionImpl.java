@@ -55,10 +55,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     /** Returns null if the session may use the region. A query's key lacks the point in history at which its session reads. */
     private @Nullable MissReason bypassReason(SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
-        if (query != null && GeneratedSelect.selectsAggregate(query.statement())) {
-            context()
-                    .warnOnce(
-                            "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
+        String uncacheable = query == null ? null : GeneratedSelect.uncacheableValueOf(query.statement());
+        if (uncacheable != null) {
+            context().warnOnce("Queries that select " + uncacheable);
             return MissReason.BYPASSED_MAPPING;
         }
         if (query == null || query.key() == null) {

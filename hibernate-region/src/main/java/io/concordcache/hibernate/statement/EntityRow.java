@@ -6,6 +6,7 @@ import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.EntityLayout;
 import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ final class EntityRow {
     boolean isNew() {
         return entry != null
                 && entry.getId() != null
+                && !TransactionSync.of(session).origin().has(LoadOrigin.Deviation.VETO, persister.getRootEntityName())
                 && ((entry.getStatus() == Status.MANAGED && !entry.isExistsInDatabase())
                         || TransactionSync.of(session)
                                 .locks()

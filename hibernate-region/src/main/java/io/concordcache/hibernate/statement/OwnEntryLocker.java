@@ -11,7 +11,9 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.transaction.ConflictCheck;
+import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.RowSnapshot;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -141,6 +143,10 @@ final class OwnEntryLocker {
                 : write.session().getPersistenceContextInternal().getEntry(instance);
         if (entry != null && mutation.type() == MutationType.UPDATE) {
             lockIfSetByDatabase(write, role, entry);
+        }
+        if (mutation.type() != MutationType.INSERT
+                && TransactionSync.of(write.session()).origin().has(LoadOrigin.Deviation.NATURAL_ID, role.name())) {
+            return false;
         }
         if (entry == null
                 || mutation.type() == MutationType.INSERT

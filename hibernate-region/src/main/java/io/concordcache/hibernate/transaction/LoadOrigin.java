@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.conversion.RowRecord;
 import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.compat.query.SelectShape.Coverage;
 import java.util.HashSet;
@@ -25,6 +26,8 @@ public final class LoadOrigin {
         /** More than one means that a callback has run other SQL, whose rows cannot be told from this query's. */
         private int preparedStatements;
 
+        private @Nullable RowRecord rows;
+
         private Source(String sql, @Nullable SelectShape shape) {
             this.sql = sql;
             this.shape = shape;
@@ -43,6 +46,18 @@ public final class LoadOrigin {
         SOME_UNTRUSTED
     }
 
+    /** How the application's code has made some of a session's instances differ from their rows. */
+    public enum Deviation {
+        /** A listener or an interceptor has changed loaded state. */
+        STATE,
+        /** A loaded natural id does not have the key of its row. */
+        NATURAL_ID,
+        /** A listener has vetoed an insert. */
+        VETO
+    }
+
+    private record Mark(Deviation deviation, String rootName) {}
+
     private final SharedSessionContractImplementor session;
     private @Nullable SessionEventListener listener;
     private @Nullable Source running;
@@ -54,6 +69,9 @@ public final class LoadOrigin {
 
     /** The root entities whose instances in the session may differ from their rows, although they are not dirty. */
     private Set<String> distrusted = Set.of();
+
+    private Set<Mark> marks = Set.of();
+    private @Nullable RowRecord rowsOfCursors;
 
     LoadOrigin(SharedSessionContractImplementor session) {
         this.session = session;
@@ -71,6 +89,7 @@ public final class LoadOrigin {
         }
         return () -> {
             running = outer;
+            started.rows = null;
             ended = started;
         };
     }
@@ -160,6 +179,31 @@ public final class LoadOrigin {
         return running != null
                 && running.shape != null
                 && running.shape.collections().containsValue(Coverage.PARTIAL);
+    }
+
+    /** Returns the record of the running query, or else that of the cursors. */
+    public RowRecord rowRecord() {
+        if (running == null) {
+            if (rowsOfCursors == null) {
+                rowsOfCursors = new RowRecord(false);
+            }
+            return rowsOfCursors;
+        }
+        if (running.rows == null) {
+            running.rows = new RowRecord(true);
+        }
+        return running.rows;
+    }
+
+    public void mark(Deviation deviation, String rootName) {
+        if (marks.isEmpty()) {
+            marks = new HashSet<>();
+        }
+        marks.add(new Mark(deviation, rootName));
+    }
+
+    public boolean has(Deviation deviation, String rootName) {
+        return !marks.isEmpty() && marks.contains(new Mark(deviation, rootName));
     }
 
     public void distrustInstances(String rootName) {

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.verify;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.conversion.RoleConversion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -211,10 +212,14 @@ final class HitCheck {
     private @Nullable Object[] disassemble(FromResult result) {
         StoredEntity stored = mapping.entity(result.entity().getEntityName());
         Type[] types = result.entity().getPropertyTypes();
+        RoleConversion conversion = context.values().conversions().of(result.entity());
         @Nullable Object[] state = result.attributes().clone();
         for (int i = 0; i < state.length; i++) {
             Object value = state[i];
-            if (value != null && stored.compares(i) && !LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)) {
+            if (value != null
+                    && stored.compares(i)
+                    && !conversion.converts(result.entity(), i)
+                    && !LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)) {
                 try {
                     state[i] = types[i].disassemble(value, session, null);
                 } catch (RuntimeException _) { // as for a reference to a removed entity

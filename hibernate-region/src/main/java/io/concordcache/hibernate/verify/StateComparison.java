@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
+import io.concordcache.hibernate.compat.conversion.RecordedReads;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import java.io.Serializable;
@@ -18,6 +20,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.CollectionClassification;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ final class StateComparison {
         for (int i = 0; i < names.length; i++) {
             Match match = isSynthetic(names[i])
                     ? Match.SAME
-                    : compareState(
+                    : compareStored(
                             entity.getPropertyTypes()[i],
                             cached.getDisassembledState()[i],
                             loaded.getDisassembledState()[i]);
@@ -97,7 +100,7 @@ final class StateComparison {
                         ? List.of(role.getIdentifierType(), element)
                         : List.of(element);
         BiFunction<Object[], Object[], Match> byPosition = (some, others) ->
-                Match.ofAll(some.length, i -> compareState(types.get(i % types.size()), some[i], others[i]));
+                Match.ofAll(some.length, i -> compareStored(types.get(i % types.size()), some[i], others[i]));
         Match inOrder = cached.length == loaded.length ? byPosition.apply(cached, loaded) : Match.DIFFERENT;
         if (inOrder != Match.DIFFERENT || (role.hasIndex() && !isMap)) {
             return inOrder;
@@ -116,6 +119,31 @@ final class StateComparison {
         return IntStream.range(0, state.length / width)
                 .mapToObj(row -> Arrays.copyOfRange(state, row * width, (row + 1) * width))
                 .toList();
+    }
+
+    /** Compares one attribute or element of two entries, which have the columns of what the application's code converts. */
+    private Match compareStored(Type type, @Nullable Object cached, @Nullable Object loaded) {
+        if (!ApplicationCode.runsIn(type)
+                || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(cached)
+                || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(loaded)) {
+            return compareState(type, cached, loaded);
+        }
+        if (type instanceof CompositeType embeddable
+                && !ApplicationCode.composes(type)
+                && cached instanceof Object[] some
+                && loaded instanceof Object[] others) {
+            Type[] types = embeddable.getSubtypes();
+            return Match.ofAll(
+                    some.length,
+                    i -> i < types.length
+                            ? compareStored(types[i], some[i], others[i])
+                            : Values.compare(some[i], others[i]));
+        }
+        return type instanceof BasicType<?> column
+                        && ApplicationCode.reads(column)
+                        && RecordedReads.differInCalls(cached, loaded)
+                ? Match.UNKNOWN
+                : Values.compare(cached, loaded);
     }
 
     /** Compares the disassembled state of one attribute. */

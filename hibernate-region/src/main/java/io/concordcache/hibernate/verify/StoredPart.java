@@ -1,8 +1,10 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.compat.conversion.Conversion;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.hibernate.JDBCException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -110,6 +112,21 @@ sealed interface StoredPart {
         }
     }
 
+    /** A column that the application's code converts. The same column is no difference, whatever the code makes of it now. */
+    record Converted(Conversion conversion, Value value) implements StoredPart {
+        @Override
+        public Stream<SelectableMapping> columns() {
+            return value.columns();
+        }
+
+        @Override
+        public Match compare(@Nullable Object stored, Row row) {
+            boolean isSame = conversion instanceof Conversion.Column column
+                    && Objects.deepEquals(column.read(stored, row.session()), row.jdbcValue(value.column));
+            return isSame ? Match.SAME : value.compare(conversion.toState(stored, row.session()), row);
+        }
+    }
+
     /** An embeddable with a column for each attribute. */
     record Embedded(List<StoredPart> parts) implements StoredPart {
         @Override
@@ -131,7 +148,7 @@ sealed interface StoredPart {
         }
     }
 
-    /** A composite user type, which has its own form of state. */
+    /** A composite user type of Hibernate, which has its own form of state. */
     record Composite(CompositeType type, List<SelectableMapping> parts) implements StoredPart {
         @Override
         public Stream<SelectableMapping> columns() {

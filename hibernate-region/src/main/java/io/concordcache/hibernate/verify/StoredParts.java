@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
+import io.concordcache.hibernate.compat.conversion.Conversion;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -64,8 +66,13 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
                     : IGNORED;
         }
         return type instanceof BasicType && part instanceof BasicValuedModelPart
-                ? new StoredPart.Value(type, columns.getFirst())
+                ? valueOf(type, columns.getFirst())
                 : IGNORED;
+    }
+
+    private static StoredPart valueOf(Type type, SelectableMapping column) {
+        StoredPart.Value value = new StoredPart.Value(type, column);
+        return ApplicationCode.runsIn(type) ? new StoredPart.Converted(Conversion.of(type, ""), value) : value;
     }
 
     private StoredPart ofEmbeddable(EmbeddableMappingType embeddable, CompositeType type) {
@@ -74,7 +81,7 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
             if (!isSelectedPlainly(aggregate)) {
                 return OPAQUE;
             }
-            return isComparable(aggregate) && hasOnlyValues(type) ? new StoredPart.Value(type, aggregate) : IGNORED;
+            return isComparable(aggregate) && hasOnlyValues(type) ? valueOf(type, aggregate) : IGNORED;
         }
         if (embeddable.isPolymorphic()) {
             return OPAQUE;
@@ -87,6 +94,17 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
             parts.add(of(embeddable.getAttributeMapping(i), type.getSubtypes()[i]));
         }
         if (!ModelInternals.isUserType(type)) {
+            return new StoredPart.Embedded(parts);
+        }
+        if (Conversion.of(type, "") instanceof Conversion.Composite composite) {
+            if (composite.parts().size() < parts.size()) {
+                return IGNORED;
+            }
+            for (int i = 0; i < parts.size(); i++) {
+                if (parts.get(i) instanceof StoredPart.Value value) {
+                    parts.set(i, new StoredPart.Converted(composite.parts().get(i), value));
+                }
+            }
             return new StoredPart.Embedded(parts);
         }
         return parts.stream().allMatch(StoredPart.Value.class::isInstance)

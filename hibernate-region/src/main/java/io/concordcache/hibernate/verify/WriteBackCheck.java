@@ -2,6 +2,8 @@ package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.conversion.RoleConversion;
+import io.concordcache.hibernate.compat.conversion.RowRecord;
 import io.concordcache.hibernate.compat.query.ResultContents;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
@@ -136,7 +138,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
                 && origin.trustsEntity(entity.getRootEntityName(), null)) {
             Hit copy = new Hit(
                     id,
-                    new FromResult(entity, event.getId(), copy(entity, event.getState()), resultTime),
+                    new FromResult(entity, event.getId(), copy(entity, id, event.getState(), session), resultTime),
                     context.store().now());
             copy.isAssembled = true;
             hits.add(copy);
@@ -145,13 +147,21 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         }
     }
 
-    /** Leaves out the values that the application could edit although Hibernate does not copy them. */
-    private @Nullable Object[] copy(EntityPersister entity, @Nullable Object[] attributes) {
+    /** Leaves out the values that the application could edit although Hibernate does not copy them. Of a converted value it keeps the columns. */
+    private @Nullable Object[] copy(
+            EntityPersister entity, EntityKey id, @Nullable Object[] attributes, EventSource session) {
+        RoleConversion conversion = context.values().conversions().of(entity);
         StoredEntity stored = mapping.entity(entity.getEntityName());
         Type[] types = entity.getPropertyTypes();
         @Nullable Object[] copies = attributes.clone();
         for (int i = 0; i < copies.length; i++) {
             Object value = copies[i];
+            if (stored.compares(i) && conversion.converts(entity, i)) {
+                RowRecord.Columns columns =
+                        TransactionSync.of(session).origin().rowRecord().columnsOf(id, session);
+                copies[i] = conversion.storedAttribute(entity, i, value, columns, session);
+                continue;
+            }
             if (value == null
                     || !stored.compares(i)
                     || types[i].isAssociationType()

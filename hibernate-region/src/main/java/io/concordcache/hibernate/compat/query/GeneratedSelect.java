@@ -1,9 +1,13 @@
 package io.concordcache.hibernate.compat.query;
 
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
+import io.concordcache.hibernate.compat.conversion.FetchRecorder;
+import io.concordcache.hibernate.compat.conversion.RowRecord;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.RelocatingClassLoader;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -12,6 +16,7 @@ import org.hibernate.query.sqm.internal.SqmJdbcExecutionContextAdapter;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.results.graph.FetchParent;
+import org.hibernate.sql.results.graph.basic.BasicFetch;
 import org.hibernate.sql.results.graph.embeddable.AggregateEmbeddableResultGraphNode;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMapping;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
@@ -28,33 +33,55 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
 
     private final JdbcValuesMappingProducer producer;
     private final SelectAnalysis analysis;
-    private final boolean hasAggregate;
+    private final @Nullable String uncacheableValue;
 
     private GeneratedSelect(JdbcValuesMappingProducer producer, Object statement) {
         this.producer = producer;
         analysis = ANALYZER.analyze(statement);
-        hasAggregate =
-                ((List<?>) Coupling.SELECT_RESULTS.get(statement)).stream().anyMatch(GeneratedSelect::hasAggregate);
+        List<?> results = (List<?>) Coupling.SELECT_RESULTS.get(statement);
+        if (results.stream().anyMatch(each -> holds(each, AggregateEmbeddableResultGraphNode.class::isInstance))) {
+            uncacheableValue =
+                    "a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache";
+        } else if (analysis.hasUserType()
+                && results.stream()
+                        .anyMatch(each ->
+                                !(each instanceof FetchParent) || holds(each, GeneratedSelect::isReadByApplication))) {
+            uncacheableValue =
+                    "the value of a user type read the database, because a result would hold what the type has made of the column for one caller."
+                            + " Use a converter, or the shallow query cache layout";
+        } else {
+            uncacheableValue = null;
+        }
     }
 
     /** A shallow cache layout stores only an entity's identifier. */
-    private static boolean hasAggregate(Object node) {
+    private static boolean holds(Object node, Predicate<Object> isWanted) {
+        if (isWanted.test(node)) {
+            return true;
+        }
         if (!(node instanceof FetchParent parent)
                 || (parent.getReferencedMappingType() instanceof EntityPersister entity
                         && entity.useShallowQueryCacheLayout())) {
             return false;
         }
         for (Object fetch : QueryInternals.fetchesOf(parent)) {
-            if (hasAggregate(fetch)) {
+            if (holds(fetch, isWanted)) {
                 return true;
             }
         }
-        return node instanceof AggregateEmbeddableResultGraphNode;
+        return false;
     }
 
-    /** Returns whether a cached result would hold an embeddable that is stored in one column. */
-    public static boolean selectsAggregate(JdbcOperationQuery select) {
-        return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated && generated.hasAggregate;
+    private static boolean isReadByApplication(Object node) {
+        return node instanceof BasicFetch<?> fetch
+                && ApplicationCode.reads(fetch.getFetchedMapping().getSingleJdbcMapping());
+    }
+
+    /** Returns what a statement selects that a cached result cannot hold, and why; or null. */
+    public static @Nullable String uncacheableValueOf(JdbcOperationQuery select) {
+        return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated
+                ? generated.uncacheableValue
+                : null;
     }
 
     public static ResultShape resultShapeOf(JdbcOperationQuery select) {
@@ -70,8 +97,10 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
                 : RowLayout.ofDeclared(mapping);
     }
 
-    public static JdbcValuesMappingProducer mark(JdbcValuesMappingProducer producer, Object statement) {
+    public static JdbcValuesMappingProducer mark(
+            JdbcValuesMappingProducer producer, Object statement, RowRecord.Finder records) {
         try {
+            FetchRecorder.install((List<?>) Coupling.SELECT_RESULTS.get(statement), records);
             return new GeneratedSelect(producer, statement);
         } catch (RuntimeException e) {
             LOG.warn("A query cannot be analyzed, so its entities are not cached", e);

@@ -175,6 +175,35 @@ public enum Coupling {
     GRAPH_NODE_OPTIONS(Need.FROM_8, "graph.AttributeNode#getOptions/0"),
     ENTRY_BUILDER(Need.ALWAYS, "persister.entity.AbstractEntityPersister#cacheEntryHelper"),
 
+    FETCH_ASSEMBLER(Need.ALWAYS, "sql.results.graph.basic.BasicFetch#assembler"),
+    ASSEMBLER_POSITION(Need.ALWAYS, "sql.results.graph.basic.BasicResultAssembler#valuesArrayPosition"),
+    COLLECTION_PRODUCER(
+            Need.ALWAYS, "sql.results.graph.collection.internal.CollectionDomainResult#initializerProducer"),
+    COMPOSITE_USER_TYPE(Need.ALWAYS, "type.UserComponentType#compositeUserType"),
+    CONVERTED_TYPE_PLAN(Need.ALWAYS, "type.internal.CustomMutabilityConvertedBasicTypeImpl#mutabilityPlan"),
+    PLAN_CONVERTER(
+            Need.ALWAYS,
+            "type.descriptor.converter.internal.AttributeConverterMutabilityPlan#converter",
+            "type.descriptor.converter.internal.AttributeConverterMutabilityPlanImpl#converter"),
+
+    LISTENER_GROUPS(
+            Need.ALWAYS,
+            "engine.spi.SessionFactoryImplementor#getEventListenerGroups/0",
+            "engine.spi.SessionFactoryImplementor#getFastSessionServices/0"),
+    PRE_LOAD_LISTENERS(
+            Need.ALWAYS,
+            "event.service.spi.EventListenerGroups#eventListenerGroup_PRE_LOAD",
+            "internal.FastSessionServices#eventListenerGroup_PRE_LOAD"),
+    PRE_INSERT_LISTENERS(
+            Need.ALWAYS,
+            "event.service.spi.EventListenerGroups#eventListenerGroup_PRE_INSERT",
+            "internal.FastSessionServices#eventListenerGroup_PRE_INSERT"),
+    PRE_UPDATE_LISTENERS(
+            Need.ALWAYS,
+            "event.service.spi.EventListenerGroups#eventListenerGroup_PRE_UPDATE",
+            "internal.FastSessionServices#eventListenerGroup_PRE_UPDATE"),
+    GROUP_LISTENERS(Need.ALWAYS, "event.service.spi.EventListenerGroup#listeners/0"),
+
     PERSIST(Need.ALWAYS, "event.spi.PersistEventListener#onPersist/1"),
     COLLECTION_READ_ONLY(Need.FROM_7_4, "engine.spi.CollectionEntry#setReadOnly/2"),
     TEMPORAL_IDENTIFIER(Need.FROM_7_4, "engine.spi.LoadQueryInfluencers#getTemporalIdentifier/0"),

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat.tree;
 
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
 import io.concordcache.hibernate.compat.query.RowLayout;
 import io.concordcache.hibernate.compat.query.SelectAnalysis;
 import java.util.ArrayList;
@@ -19,7 +20,18 @@ public final class TreeAnalyzer implements SelectAnalysis.Analyzer {
                 SelectAnalyzer.ofLoader(select),
                 ResultAnalyzer.of(select),
                 layoutOf(select),
-                SelectAnalyzer.pageOf(select) != null);
+                SelectAnalyzer.pageOf(select) != null,
+                hasUserType(select));
+    }
+
+    private static boolean hasUserType(SelectStatement select) {
+        for (SqlSelection column : select.getQuerySpec().getSelectClause().getSqlSelections()) {
+            JdbcMappingContainer type = column.getExpressionType();
+            if (type != null && type.getJdbcTypeCount() == 1 && ApplicationCode.reads(type.getSingleJdbcMapping())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static RowLayout layoutOf(SelectStatement select) {

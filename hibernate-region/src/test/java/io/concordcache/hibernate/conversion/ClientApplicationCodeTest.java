@@ -1,0 +1,12 @@
+package io.concordcache.hibernate.conversion;
+
+import io.concordcache.hibernate.Deployment;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+class ClientApplicationCodeTest extends ApplicationCodeContract {
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}
