@@ -26,17 +26,19 @@ public final class PreviousRelease implements AutoCloseable {
 
     private final URLClassLoader loader;
 
-    public PreviousRelease() throws IOException, InterruptedException {
+    /** @param version if given, selects an older release */
+    public PreviousRelease(String... version) throws IOException, InterruptedException {
         List<URL> urls = new ArrayList<>();
-        for (Path jar : jars()) {
+        for (Path jar : jars(version)) {
             urls.add(jar.toUri().toURL());
         }
         loader = new ChildFirstLoader(urls.toArray(URL[]::new));
     }
 
     /** Builds the release if necessary. */
-    static List<Path> jars() throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../faults/previous")
+    static List<Path> jars(String... version) throws IOException, InterruptedException {
+        Process build = new ProcessBuilder(Stream.concat(Stream.of("../faults/previous"), Stream.of(version))
+                        .toList())
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader().lines().toList();

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import javax.sql.rowset.serial.SerialClob;
 import org.hibernate.Hibernate;
 import org.hibernate.annotations.Subselect;
+import org.hibernate.annotations.View;
 
 /** Creates, changes and prints any entity of a {@link Model} by reflection. */
 final class Attributes {
@@ -82,7 +83,7 @@ final class Attributes {
     }
 
     static boolean isWritable(Class<?> type) {
-        return !type.isAnnotationPresent(Subselect.class);
+        return !type.isAnnotationPresent(Subselect.class) && !type.isAnnotationPresent(View.class);
     }
 
     static boolean isJoinable(Field field) {

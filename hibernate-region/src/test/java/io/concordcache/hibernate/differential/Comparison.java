@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -64,39 +65,65 @@ final class Comparison implements AutoCloseable {
      * @param stores the store of each of the two nodes
      */
     Comparison(Model model, Supplier<String> databases, List<? extends CacheStore> stores, Map<String, ?> settings) {
+        this(model, databases, settings, (node, own) -> {
+            own.put("hibernate.cache.concord.store", stores.get(node));
+            return open(model, own);
+        });
+    }
+
+    /** @param opener opens a node with the given number and settings, which it may change */
+    Comparison(
+            Model model,
+            Supplier<String> databases,
+            Map<String, ?> settings,
+            BiFunction<Integer, Map<String, Object>, SessionFactory> opener) {
         this.model = model;
         verifies = settings.containsKey(VerifiedHits.SETTING);
         referenceUrl = databases.get();
         cachedUrl = databases.get();
-        reference = open(model.databaseSettings(referenceUrl), "create-only", settings, NO_CACHE);
+        reference = createSchema(referenceUrl, settings);
         Map<String, ?> cachedDatabase = model.databaseSettings(cachedUrl);
         String prefix = UUID.randomUUID().toString();
-        nodes = IntStream.range(0, 2)
-                .mapToObj(node -> open(
-                        cachedDatabase,
-                        node == 0 ? "create-only" : "none",
-                        settings,
-                        Map.of(
-                                "hibernate.cache.concord.store",
-                                stores.get(node),
-                                JdbcObserver.PROPERTY,
-                                observers.get(node),
-                                "hibernate.cache.region_prefix",
-                                prefix)))
-                .toList();
+        // Views and triggers exist before the application starts, as after a migration.
+        try (SessionFactory migration = model.isComputed() ? createSchema(cachedUrl, settings) : null) {
+            nodes = IntStream.range(0, 2)
+                    .mapToObj(node -> opener.apply(
+                            node,
+                            merge(
+                                    cachedDatabase,
+                                    node == 0 && migration == null ? "create-only" : "none",
+                                    settings,
+                                    Map.of(
+                                            JdbcObserver.PROPERTY,
+                                            observers.get(node),
+                                            "hibernate.cache.region_prefix",
+                                            prefix))))
+                    .toList();
+        }
         outside = settings.containsKey(RegionSettings.SQL_CHANGES_NAME)
-                ? open(cachedDatabase, "none", settings, NO_CACHE)
+                ? open(model, merge(cachedDatabase, "none", settings, NO_CACHE))
                 : null;
         NativeCalls.createProcedure(referenceUrl);
         NativeCalls.createProcedure(cachedUrl);
     }
 
-    private SessionFactory open(
+    /** Returns a session factory without a cache. */
+    private SessionFactory createSchema(String url, Map<String, ?> settings) {
+        SessionFactory factory = open(model, merge(model.databaseSettings(url), "create-only", settings, NO_CACHE));
+        DatabaseObjects.create(model, url);
+        return factory;
+    }
+
+    private static Map<String, Object> merge(
             Map<String, ?> database, String schemaAction, Map<String, ?> common, Map<String, ?> own) {
         Map<String, Object> settings = new HashMap<>(common);
         settings.putAll(own);
         settings.putAll(database);
         settings.put("hibernate.hbm2ddl.auto", schemaAction);
+        return settings;
+    }
+
+    private static SessionFactory open(Model model, Map<String, ?> settings) {
         return new Databases().open(settings, model.entities().toArray(Class<?>[]::new));
     }
 
@@ -261,6 +288,11 @@ final class Comparison implements AutoCloseable {
     double hitRatio() {
         long hits = sum(Statistics::getSecondLevelCacheHitCount);
         return (double) hits / (hits + sum(Statistics::getSecondLevelCacheMissCount));
+    }
+
+    double queryHitRatio() {
+        long hits = sum(Statistics::getQueryCacheHitCount);
+        return (double) hits / (hits + sum(Statistics::getQueryCacheMissCount));
     }
 
     long sum(ToLongFunction<Statistics> counter) {

@@ -62,7 +62,7 @@ abstract class DifferentialContract {
     }
 
     Stream<Model> models() {
-        return Stream.of(Model.values()).filter(model -> !model.testsCacheability());
+        return Model.plain().filter(model -> !model.testsCacheability());
     }
 
     /** Returns the mappings that get random transactions in this run. */

@@ -52,7 +52,7 @@ class GraphDifferentialTest {
     }
 
     static Stream<Model> models() {
-        return Stream.of(Model.values())
+        return Model.plain()
                 .filter(model -> model.isSupported() && !model.joinableFields().isEmpty());
     }
 

@@ -53,7 +53,7 @@ abstract class JdbcDifferentialContract {
     }
 
     Stream<Model> models() {
-        return Stream.of(Model.values())
+        return Model.plain()
                 .filter(model -> !model.testsCacheability()
                         && model.name().matches(System.getProperty("differential.models", ".*")));
     }

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 
 /** The mappings under test. Each is small, so that random steps often meet the same rows. */
@@ -62,12 +63,31 @@ enum Model {
     OMITTED_FIELDS(SerializedEntities.Product.class),
     INHERITED_ID(SerializedEntities.Berth.class),
     TEMPORAL(HistoryEntities.Policy.class),
-    AUDITED(HistoryEntities.Ledger.class);
+    AUDITED(HistoryEntities.Ledger.class),
+    RESOLVED_FILTER(ComputedEntities.Desk.class, ComputedEntities.Memo.class),
+    SUBQUERY_FILTER(ComputedEntities.Dossier.class, ComputedEntities.Permit.class),
+    VIEWS(ComputedEntities.Stock.class, ComputedEntities.Booking.class, ComputedEntities.Supply.class),
+    TRIGGERS(ComputedEntities.Deposit.class, ComputedEntities.Total.class, ComputedEntities.Tally.class),
+    OWN_TRIGGERS(ComputedEntities.Sheet.class);
 
     private final List<Class<?>> entities;
 
     Model(Class<?>... entities) {
         this.entities = List.of(entities);
+    }
+
+    /** Returns the models that consist of their mapping alone. */
+    static Stream<Model> plain() {
+        return Stream.of(values()).filter(model -> !model.isComputed());
+    }
+
+    /** Returns whether it has {@link ComputedEntities}. Such a model runs in {@link QueryDifferentialContract} only. */
+    boolean isComputed() {
+        return compareTo(RESOLVED_FILTER) >= 0;
+    }
+
+    boolean hasFilters() {
+        return this == FILTERS || this == RESOLVED_FILTER || this == SUBQUERY_FILTER;
     }
 
     List<Class<?>> entities() {
@@ -104,7 +124,10 @@ enum Model {
         // has.
         // On PostgreSQL, Hibernate 8 would halt in each truncation, where it creates its existing tenant policies
         // again.
-        settings.put("hibernate.hbm2ddl.halt_on_error", String.valueOf(url.matches("jdbc:(mysql|mariadb):.*")));
+        // It also tries to truncate a mapped view.
+        settings.put(
+                "hibernate.hbm2ddl.halt_on_error",
+                String.valueOf(url.matches("jdbc:(mysql|mariadb):.*") && this != VIEWS));
         if (hasHistory()) {
             settings.put(History.SETTING, new History());
         }

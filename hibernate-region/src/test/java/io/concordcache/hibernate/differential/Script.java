@@ -41,7 +41,7 @@ record Script(
         return new Script(
                 random.nextInt(2),
                 model == Model.TENANTS ? "t" + random.nextInt(2) : null,
-                model == Model.FILTERS && random.nextBoolean() ? random.nextInt(Step.VALUES) : 0,
+                model.hasFilters() && random.nextBoolean() ? random.nextInt(Step.VALUES) : 0,
                 random.nextInt(6) == 0,
                 random.nextInt(8) != 0,
                 Stream.generate(() -> Step.random(model, writeShare, random))

@@ -11,6 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.hibernate.CacheMode;
+import org.hibernate.Filter;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.NaturalIdLoadAccess;
@@ -59,8 +60,7 @@ final class ScriptRunner {
                 ? factory.withStatelessOptions().tenantIdentifier(tenant).openStatelessSession()
                 : factory.withOptions().tenantIdentifier(tenant).openSession()) {
             if (script.filterBound() > 0) {
-                factory.getDefinedFilterNames()
-                        .forEach(name -> session.enableFilter(name).setParameter("bound", script.filterBound()));
+                enableFilters(factory, session, script.filterBound());
             }
             session.beginTransaction();
             try {
@@ -90,6 +90,16 @@ final class ScriptRunner {
             }
         }
         return results;
+    }
+
+    private static void enableFilters(SessionFactory factory, SharedSessionContract session, int bound) {
+        ComputedEntities.CurrentBound.VALUE.set(bound);
+        for (String name : factory.getDefinedFilterNames()) {
+            Filter filter = session.enableFilter(name);
+            if (filter.getFilterDefinition().getParameterNames().contains("bound")) {
+                filter.setParameter("bound", bound);
+            }
+        }
     }
 
     /** Finds the step's entity. Later steps use that instance, in a stateless session too. */
@@ -140,6 +150,7 @@ final class ScriptRunner {
                                 .list()
                                 .size();
             case QUERY_SHAPE -> ifStateful(step, step.fetch()::run);
+            case QUERY_GENERATED -> step.query().run(session, step, table(step));
             case CALL_PROCEDURE ->
                 needsOtherColumns(step) || InheritanceEntities.Shape.class.isAssignableFrom(step.type())
                         ? null

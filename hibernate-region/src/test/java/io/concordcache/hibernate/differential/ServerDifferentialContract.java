@@ -37,6 +37,6 @@ abstract class ServerDifferentialContract extends DifferentialContract {
     /** On MariaDB, the temporal mapping fails without a cache too. */
     @Override
     Stream<Model> models() {
-        return Stream.of(Model.values()).filter(model -> model.isSupported() && model != Model.TEMPORAL);
+        return Model.plain().filter(model -> model.isSupported() && model != Model.TEMPORAL);
     }
 }

@@ -19,7 +19,7 @@ class SingleNodeDifferentialTest extends DifferentialContract {
 
     @Override
     Stream<Model> models() {
-        return Stream.of(Model.values()).filter(Model::isSupported);
+        return Model.plain().filter(Model::isSupported);
     }
 
     /** Other versions of Hibernate divide the mappings. Older ones lack those with a history, so these are in both halves. */
@@ -29,7 +29,7 @@ class SingleNodeDifferentialTest extends DifferentialContract {
         if (half == null) {
             return models();
         }
-        List<Model> share = Rotation.share(List.of(Model.values()), half, 2);
+        List<Model> share = Rotation.share(Model.plain().toList(), half, 2);
         return models().filter(model -> share.contains(model) || model.hasHistory());
     }
 

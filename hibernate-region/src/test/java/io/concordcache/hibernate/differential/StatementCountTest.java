@@ -50,7 +50,7 @@ class StatementCountTest {
         Level level = libraries.getLevel();
         libraries.setLevel(Level.OFF);
         try (EhcacheLoader ehcache = new EhcacheLoader()) {
-            for (Model model : Model.values()) {
+            for (Model model : Model.plain().toList()) {
                 table.append('\n').append(lines(model, ehcache.settings()));
             }
         } finally {

@@ -7,8 +7,9 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One call on a session. Each operation uses those arguments that it needs; {@code fetch} is null except for a query shape. */
-record Step(Operation operation, Class<?> type, int id, Field field, int value, FetchQuery fetch) {
+/** One call on a session. Each operation uses those arguments that it needs; {@code fetch} and {@code query} are null except for their operations. */
+record Step(
+        Operation operation, Class<?> type, int id, Field field, int value, FetchQuery fetch, GeneratedQuery query) {
     static final int IDS = 3;
     static final int VALUES = 6;
 
@@ -28,6 +29,8 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
         FIND_UNORDERED,
         FIND_IN_HISTORY,
         QUERY_IN_HISTORY,
+        /** Only {@link QueryRounds} draws it. */
+        QUERY_GENERATED,
         /** Never drawn at random, because it would hide stale entries. */
         EVICT_ALL,
         INSERT,
@@ -65,7 +68,7 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
             }
             return this == FIND_IN_HISTORY || this == QUERY_IN_HISTORY
                     ? model.hasHistory()
-                    : this != EVICT_ALL && compareTo(EDIT_RESULTS) < 0;
+                    : this != QUERY_GENERATED && this != EVICT_ALL && compareTo(EDIT_RESULTS) < 0;
         }
 
         boolean isRead() {
@@ -75,6 +78,10 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
 
     Step(Operation operation, Class<?> type, int id, Field field, int value) {
         this(operation, type, id, field, value, null);
+    }
+
+    Step(Operation operation, Class<?> type, int id, Field field, int value, FetchQuery fetch) {
+        this(operation, type, id, field, value, fetch, null);
     }
 
     private static final List<Operation> READS = weighted(Operation::isRead, Operation.FIND);
@@ -129,6 +136,6 @@ record Step(Operation operation, Class<?> type, int id, Field field, int value, 
             return operation.name();
         }
         return operation + " " + type.getSimpleName() + "#" + id + " " + field.getName() + ":" + value
-                + (fetch == null ? "" : " " + fetch);
+                + (fetch == null ? "" : " " + fetch) + (query == null ? "" : " " + query);
     }
 }

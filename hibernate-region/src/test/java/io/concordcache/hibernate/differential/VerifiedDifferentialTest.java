@@ -34,7 +34,7 @@ class VerifiedDifferentialTest {
     private static final long FIRST_SEED = Seeds.of("differential.first", 0);
 
     static Stream<Model> models() {
-        return Stream.of(Model.values()).filter(Model::isSupported);
+        return Model.plain().filter(Model::isSupported);
     }
 
     @ParameterizedTest

@@ -1,0 +1,22 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.SharedServers;
+import io.concordcache.hibernate.stress.Database;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+
+@Tag("system")
+@Tag("long")
+class PostgresqlQueryDifferentialTest extends QueryDifferentialContract {
+    @Override
+    Supplier<String> startDatabase() throws IOException {
+        return SharedServers.take(Database.POSTGRESQL)::createDatabase;
+    }
+
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+}
