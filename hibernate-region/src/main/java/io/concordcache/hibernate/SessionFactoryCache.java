@@ -9,6 +9,7 @@ import io.concordcache.hibernate.check.DatabaseCheck;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
+import io.concordcache.hibernate.compat.CacheRestrictions;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.connection.ConnectionUser;
@@ -231,6 +232,7 @@ final class SessionFactoryCache implements RegionContext {
                 event -> CollectionAccess.countIfFiltered(event, filters),
                 StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
+        CacheRestrictions.narrow(sessionFactory());
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));

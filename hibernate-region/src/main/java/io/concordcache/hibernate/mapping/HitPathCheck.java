@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.CacheRestrictions;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.io.Serializable;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the attributes that Hibernate cannot put into a cache, or restores wrongly from one. */
 public final class HitPathCheck {
+    private static final String RESTRICTS_TARGET =
+            "a hit would not apply the @SQLRestriction of a to-one association. Declare it on the target's entity";
+
     private HitPathCheck() {}
 
     /** Returns why an attribute's entity must be read from the database, and the remedy; or null. */
@@ -46,6 +50,9 @@ public final class HitPathCheck {
                     .flatMap(each -> Stream.ofNullable(problemOf(each, owner, metadata)))
                     .findFirst()
                     .orElse(null);
+        }
+        if (CacheRestrictions.restrictsTarget(value)) {
+            return RESTRICTS_TARGET;
         }
         if (value instanceof OneToOne reference && !isFoundByOwnerId(property, reference, owner, metadata)) {
             return "a hit would look for the target of this one-to-one by the wrong key. Remove this side, or join by the id, with @MapsId if both share it";
@@ -90,7 +97,8 @@ public final class HitPathCheck {
     }
 
     /**
-     * Turns caching off for the collections that Hibernate would fail to disassemble before it calls the cache. Must be called before the regions are built.
+     * Turns caching off for the collections that Hibernate would fail to disassemble before it calls the cache, or whose elements restrict a reference.
+     * Must be called before the regions are built.
      *
      * @return a warning for each
      */
@@ -105,6 +113,10 @@ public final class HitPathCheck {
                 warnings.add(
                         each.getRole()
                                 + " is read from the database, because Hibernate cannot put its elements into a cache. They must be Serializable, and no LOB locators");
+            } else if (each.getCacheConcurrencyStrategy() != null
+                    && Bindings.values(each).flatMap(Bindings::leaves).anyMatch(CacheRestrictions::restrictsTarget)) {
+                each.setCacheConcurrencyStrategy(null);
+                warnings.add(each.getRole() + " is read from the database, because " + RESTRICTS_TARGET);
             }
         }
         return warnings;

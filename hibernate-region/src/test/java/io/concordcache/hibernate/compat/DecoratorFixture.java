@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.HibernateException;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 
@@ -42,6 +43,8 @@ public abstract class DecoratorFixture {
             new HibernateException("failed"),
             SQLException.class,
             new SQLException(),
+            ConnectionReleaseMode.class,
+            ConnectionReleaseMode.ON_CLOSE,
             PhysicalConnectionHandlingMode.class,
             PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD));
 

@@ -1,8 +1,10 @@
 package io.concordcache.hibernate.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -80,6 +82,7 @@ class CrossTenantWriteTest extends FamilyFixture {
 
     @Test
     void aCascadeDeletesTheRowOfAnotherTenant() {
+        assumeCrossTenantReferences();
         open(Parent.class, CascadedChild.class);
         sql("insert into Parent(id, tenant) values (1, 'b')");
         sql("insert into Child(id, parent_id, tenant) values (1, 1, 'a')");
@@ -90,6 +93,7 @@ class CrossTenantWriteTest extends FamilyFixture {
 
     @Test
     void aChildWithoutATenantInvalidatesOnlyItsParents() {
+        assumeCrossTenantReferences();
         open(Cart.class, Line.class);
         sql("insert into Parent(id, tenant) values (1, 'a'), (2, 'a'), (3, 'b')");
         assertReads(Cart.class, "[]", "[]");
@@ -111,6 +115,7 @@ class CrossTenantWriteTest extends FamilyFixture {
 
     @Test
     void aDeleteNoticesThatAnotherTenantHasMovedTheChild() {
+        assumeCrossTenantReferences();
         open(Cart.class, Line.class);
         sql("insert into Parent(id, tenant) values (1, 'a'), (2, 'b')");
         sql("insert into Child(id, parent_id) values (1, 2)");
@@ -124,6 +129,12 @@ class CrossTenantWriteTest extends FamilyFixture {
         });
 
         assertReads(Cart.class, "[]");
+    }
+
+    private static void assumeCrossTenantReferences() {
+        assumeFalse(
+                HibernateVersion.isAtLeast(8, 0),
+                "a reference to a tenant's entity depends on the target's row, so its owner is not cached");
     }
 
     private void writeAsOtherTenant(Consumer<Session> work) {

@@ -188,6 +188,8 @@ class LoadedStateTest extends FamilyFixture {
     /** Each lock that awaits a conflict check retains its entity, also if all share one check. */
     @Test
     void aLargeJobLocksTheCollectionInsteadOfRetainingAllChildren() {
+        // With or without a cache, the graph-based flush of Hibernate 8 fails to bind a read-only partition key.
+        settings.put("hibernate.flush.queue.type", "legacy");
         openWithParents(SortingParent.class, FixedChild.class);
         sql("insert into Child(id, parent_id) select x, 1 from system_range(1, 1100)");
         write(session ->

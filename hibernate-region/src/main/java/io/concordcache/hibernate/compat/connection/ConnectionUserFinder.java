@@ -5,7 +5,6 @@ import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
-import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,7 +174,7 @@ final class ConnectionUserFinder implements SessionEventListener {
     }
 
     /** Spring asks for the mode before it prepares the connection. */
-    void onModeQuery(PhysicalConnectionHandlingMode mode) {
+    void onModeQuery(ConnectionReleaseMode mode) {
         if (environment.hasSpringBegun && Boolean.TRUE.equals(IS_OPENING_SESSION.get())) {
             environment.setOpeningSession(false);
             ownModeQueries = UNKNOWN_NUMBER;
@@ -183,7 +182,7 @@ final class ConnectionUserFinder implements SessionEventListener {
         next = ownModeQueries == 0
                         && !mayHaveCursor
                         && environment.hasSpringBegun
-                        && mode.getReleaseMode() == ConnectionReleaseMode.ON_CLOSE
+                        && mode == ConnectionReleaseMode.ON_CLOSE
                 ? Next.SPRING_BEGIN
                 : Next.UNKNOWN;
         ownModeQueries = Math.max(UNKNOWN_NUMBER, ownModeQueries - 1);

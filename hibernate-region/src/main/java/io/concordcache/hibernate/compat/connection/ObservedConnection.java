@@ -1,10 +1,15 @@
 package io.concordcache.hibernate.compat.connection;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.Members;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
+import java.lang.reflect.Member;
 import java.sql.Connection;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.resource.jdbc.ResourceRegistry;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
@@ -13,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports each request for a session's JDBC connection. Not a dynamic proxy, because each session has one. Confined to the session's thread. */
 public final class ObservedConnection implements LogicalConnectionImplementor {
+    private static final Optional<Member> RELEASE_MODE =
+            Members.find(LogicalConnectionImplementor.class, "resolvedConnectionReleaseMode/0");
+
     final LogicalConnectionImplementor target;
     final ConnectionUserFinder users;
     private final BiConsumer<Connection, ConnectionUser> listener;
@@ -78,6 +86,15 @@ public final class ObservedConnection implements LogicalConnectionImplementor {
     public PhysicalConnectionHandlingMode getConnectionHandlingMode() {
         correctLastUser();
         PhysicalConnectionHandlingMode mode = target.getConnectionHandlingMode();
+        users.onModeQuery(mode.getReleaseMode());
+        return mode;
+    }
+
+    /** Hibernate 8 asks this instead of the handling mode. Outside a transaction, the answer makes it release the connection. */
+    public ConnectionReleaseMode resolvedConnectionReleaseMode() {
+        correctLastUser();
+        ConnectionReleaseMode mode =
+                (ConnectionReleaseMode) Objects.requireNonNull(Members.get(RELEASE_MODE.orElseThrow(), target));
         users.onModeQuery(mode);
         return mode;
     }
