@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.database.SnapshotIsolationCheck;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
@@ -137,7 +138,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return MissReason.BYPASSED_MAPPING;
         }
         if (!storesValues()) {
-            return tag.isAvailable() ? MissReason.BYPASSED_VISIBILITY : tag.missReason();
+            return refusal();
         }
         if (!context().rewrites().allowHit(session, role)) {
             return MissReason.BYPASSED_VISIBILITY;
@@ -232,8 +233,20 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     private boolean storesValues() {
         return tag.isAvailable()
                 && !isBypassedMapping()
+                && context().database().inputs() instanceof InputAnalysis inputs
+                && inputs.of(role).unknown() == null
                 && context().database().visibility().isShared(role)
                 && !context().rewrites().cover(role);
+    }
+
+    /** Returns why the role stores no values. */
+    private MissReason refusal() {
+        InputAnalysis inputs = context().database().inputs();
+        if (!tag.isAvailable() || inputs == null) {
+            return tag.missReason();
+        }
+        String unknown = inputs.of(role).unknown();
+        return unknown == null ? MissReason.BYPASSED_VISIBILITY : counters.onUnknownInput(unknown);
     }
 
     /** Locks the roles that a bulk statement on the role also changes, but that Hibernate does not report. */

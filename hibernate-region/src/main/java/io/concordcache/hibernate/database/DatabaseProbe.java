@@ -224,10 +224,6 @@ public final class DatabaseProbe {
         return known.inputs();
     }
 
-    public UnseenWriteReport unseenWrites() {
-        return new UnseenWriteReport();
-    }
-
     /** Returns which tables rely on the database to detect lost updates. */
     public SnapshotIsolationCheck snapshotIsolation() {
         return snapshotIsolation;

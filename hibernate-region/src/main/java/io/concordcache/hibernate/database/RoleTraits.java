@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
@@ -25,9 +24,7 @@ public final class RoleTraits {
     private final Set<Role> onWrittenViews = new HashSet<>();
 
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
-        Stream.concat(
-                        mapping.graph().tables().stream(),
-                        schema.cascades().stream().map(rule -> rule.effect().table()))
+        views.graph().tables().stream()
                 .flatMap(table -> views.graph().dependenciesOn(table).stream())
                 .filter(each -> each.use() == Dependency.Use.VIEW)
                 .forEach(each -> onWrittenViews.add(each.role()));
@@ -78,7 +75,7 @@ public final class RoleTraits {
         return setOnUpdate.contains(role);
     }
 
-    /** Returns whether the role reads a view of a table that the application maps, or reaches by a cascade. */
+    /** Returns whether the role reads further tables through a view, a function or a fragment. */
     public boolean readsWrittenView(Role role) {
         return !onWrittenViews.isEmpty() && onWrittenViews.contains(role);
     }
