@@ -160,7 +160,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers(
                     "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "read")
             .whereLayer("read")
-            .mayOnlyAccessLayers("compat", "mapping", "codec", "store", "transaction", "region")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "codec", "store", "transaction", "region")
             .whereLayer("statement")
             .mayOnlyAccessLayers(
                     "compat",

@@ -10,6 +10,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.read.HiddenReferences;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -247,7 +248,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
 
     @Override
     public void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
-        if (isComplete(entry(key, value)) && !isBypassedBy(session, persister(key))) {
+        if (isComplete(entry(key, value))
+                && !HiddenReferences.inInstance(this).mayExist(role(), value)
+                && !isBypassedBy(session, persister(key))) {
             super.recordRefresh(session, key, value);
         }
     }
@@ -343,7 +346,12 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
                         && ((context().mapping().updatesAllColumns(entry.getSubclass())
                                         && !traits.isRewritten(role(), MutationType.INSERT))
                                 || TransactionSync.of(session).origin().trustsInstances(role().name()));
-        return isExact && isComplete(entry) ? value : null;
+        boolean writesNulls = type == MutationType.INSERT || context().mapping().updatesAllColumns(entry.getSubclass());
+        return isExact
+                        && isComplete(entry)
+                        && (writesNulls || !HiddenReferences.inInstance(this).mayExist(role(), value))
+                ? value
+                : null;
     }
 
     /** An entity of another subclass is a miss. Hibernate would discard it, and delete its collections at the next flush. */

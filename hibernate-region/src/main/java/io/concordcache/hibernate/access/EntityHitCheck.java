@@ -8,6 +8,7 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.EntityKey;
@@ -15,6 +16,8 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.OneToOneType;
+import org.hibernate.type.SpecialOneToOneType;
 
 /** Finds the requests for an entity in which Hibernate would use a hit wrongly. */
 final class EntityHitCheck {
@@ -74,8 +77,20 @@ final class EntityHitCheck {
                     "The queries of stateless sessions read eager associations from the database, because this version of Hibernate would fail on a hit. Use Hibernate 7.4, or join fetch");
             return false;
         }
+        if (hasOneToOneById(key.getPersister())) {
+            context.warnOnce(
+                    "Stateless sessions read entities from the database if they have a one-to-one without a column of its own, because a hit would leave it null");
+            return false;
+        }
         // Some versions keep a procedure's entities, and a hit would overwrite them.
         return !session.getPersistenceContextInternal().containsEntity(key);
+    }
+
+    /** Hibernate finds its target by the owner's id, for which it asks the session. A stateless one does not know it. */
+    private static boolean hasOneToOneById(EntityPersister entity) {
+        return Stream.concat(Stream.of(entity), entity.getSubMappingTypes().stream())
+                .flatMap(each -> Stream.of(each.getEntityPersister().getPropertyTypes()))
+                .anyMatch(type -> type instanceof OneToOneType && !(type instanceof SpecialOneToOneType));
     }
 
     /** For such an entity Hibernate returns a hit instead of a proxy, but without its post-load callbacks. */

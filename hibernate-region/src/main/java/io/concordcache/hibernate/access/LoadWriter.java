@@ -1,6 +1,9 @@
 package io.concordcache.hibernate.access;
 
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.read.CachedRole;
+import io.concordcache.hibernate.read.HiddenReferences;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionWriter;
@@ -95,6 +98,14 @@ record LoadWriter(
     }
 
     private @Nullable Bytes encode(Object value) {
+        if (CacheMapping.access(session.getFactory(), role) instanceof CachedRole cached
+                && HiddenReferences.inLoad(cached, session).mayExist(role, value)) {
+            region.context()
+                    .warnOnce(
+                            role.name()
+                                    + " is read from the database where a missing row may have left a reference null or an element out. To cache it, add a validated foreign key");
+            return null;
+        }
         return region.writer().encoder().encode(key, tag, value);
     }
 

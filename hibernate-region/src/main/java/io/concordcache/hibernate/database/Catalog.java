@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A source of metadata, for one reading of the schema on one connection. */
 interface Catalog {
@@ -18,13 +19,21 @@ interface Catalog {
     /** A foreign key. Its name tells the keys of a table apart, and is empty if it has none. */
     record ForeignKey(String name, TableName parent, Action onUpdate, Action onDelete) {}
 
-    /** One column of a foreign key. */
-    record Link(ForeignKey key, String column, String referenced) {}
+    /**
+     * One column of a foreign key.
+     *
+     * @param validIn the schema of the referring table, or null unless the key holds for all its rows
+     */
+    record Link(
+            ForeignKey key,
+            String column,
+            String referenced,
+            @Nullable String validIn) {}
 
     /** Fills in the description of each table that exists. */
     void describe(Map<TableName, TableDescription> tables) throws SQLException;
 
-    /** Returns the foreign keys of a table, mapped or not. May omit those without an action. */
+    /** Returns the foreign keys of a table, mapped or not. */
     List<Link> foreignKeys(TableName table) throws SQLException;
 
     /**

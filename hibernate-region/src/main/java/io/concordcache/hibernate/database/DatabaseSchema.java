@@ -46,9 +46,17 @@ public record DatabaseSchema(
      * @param setOnUpdate the same for an update
      * @param schemas those in which a search path can find it; empty if its name is qualified
      * @param indexed the sets of columns with which an index begins
+     * @param foreignKeys those that hold for all rows
      */
     public record Traits(
-            Set<String> setOnInsert, Set<String> setOnUpdate, Set<String> schemas, Set<Set<String>> indexed) {}
+            Set<String> setOnInsert,
+            Set<String> setOnUpdate,
+            Set<String> schemas,
+            Set<Set<String>> indexed,
+            Set<KeyColumn> foreignKeys) {}
+
+    /** A column of a foreign key, and the table to which that refers. */
+    public record KeyColumn(String column, String parent) {}
 
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
         this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of(), Map.of(), null);

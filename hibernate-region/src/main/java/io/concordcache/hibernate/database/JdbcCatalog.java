@@ -146,6 +146,7 @@ final class JdbcCatalog implements Catalog {
     @Override
     public List<Link> foreignKeys(TableName table) throws SQLException {
         List<Link> links = new ArrayList<>();
+        boolean isEnforced = !database.getDatabaseProductName().equals("SQLite"); // each connection decides that
         try (ResultSet keys = database.getImportedKeys(table.catalog(), table.schema(), table.name())) {
             while (keys.next()) {
                 TableName parent = new TableName(
@@ -156,7 +157,11 @@ final class JdbcCatalog implements Catalog {
                         parent,
                         action(keys, "UPDATE_RULE"),
                         action(keys, "DELETE_RULE"));
-                links.add(new Link(key, keys.getString("FKCOLUMN_NAME"), keys.getString("PKCOLUMN_NAME")));
+                links.add(new Link(
+                        key,
+                        keys.getString("FKCOLUMN_NAME"),
+                        keys.getString("PKCOLUMN_NAME"),
+                        isEnforced ? String.valueOf(keys.getString("FKTABLE_SCHEM")) : null));
             }
         }
         return links;

@@ -214,7 +214,7 @@ final class MysqlCatalog implements Catalog {
                                 .collect(Collectors.joining());
                 ForeignKey key = new ForeignKey(
                         database + "." + part.key, part.parent, action(rules, "UPDATE"), action(rules, "DELETE"));
-                links.add(new Link(key, part.column, part.referenced));
+                links.add(new Link(key, part.column, part.referenced, database));
             }
         }
         return links;

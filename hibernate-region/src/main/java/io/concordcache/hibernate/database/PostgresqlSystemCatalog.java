@@ -45,10 +45,11 @@ final class PostgresqlSystemCatalog implements Catalog {
 
     /** A partial index serves each search by equality if it only leaves out the nulls of its first column. */
     private static final String INDEXES = """
-            select w.position, w.id, i.indexrelid, k.position, a.attname
+            select w.position, n.nspname, i.indexrelid, k.position, a.attname
             from unnest(?::int[], ?::bigint[]) w(position, id)
             join pg_catalog.pg_index i on i.indrelid = w.id::oid and i.indisvalid
             join pg_catalog.pg_class c on c.oid = i.indexrelid
+            join pg_catalog.pg_namespace n on n.oid = c.relnamespace
             join pg_catalog.pg_am m on m.oid = c.relam and m.amname <> 'brin'
             cross join lateral unnest(i.indkey::int2[]) with ordinality k(attnum, position)
             left join pg_catalog.pg_attribute a on a.attrelid = i.indrelid and a.attnum = k.attnum
@@ -56,9 +57,10 @@ final class PostgresqlSystemCatalog implements Catalog {
               and (i.indpred is null or pg_get_expr(i.indpred, i.indrelid) = format('(%s IS NOT NULL)', pg_get_indexdef(i.indexrelid, 1, true)))
             """;
 
-    /** A key that only a partition declares also counts for the partitioned table. */
+    /** A key that only a partition declares also counts for the partitioned table, but does not hold for all its rows. */
     private static final String FOREIGN_KEYS = """
-            select cn.nspname, c.relname, k.oid, pn.nspname, p.relname, k.confupdtype, k.confdeltype, ca.attname, pa.attname
+            select cn.nspname, c.relname, k.oid, pn.nspname, p.relname, k.confupdtype, k.confdeltype, ca.attname, pa.attname,
+              case when k.convalidated and child.id = k.conrelid then cn.nspname end
             from pg_catalog.pg_constraint k
             cross join lateral (values (k.conrelid), (case when k.conparentid = 0 then pg_partition_root(k.conrelid)::oid end)) child(id)
             cross join lateral unnest(k.conkey, k.confkey) link(own, referenced)
@@ -68,7 +70,7 @@ final class PostgresqlSystemCatalog implements Catalog {
             join pg_catalog.pg_namespace pn on pn.oid = p.relnamespace
             join pg_catalog.pg_attribute ca on ca.attrelid = k.conrelid and ca.attnum = link.own
             join pg_catalog.pg_attribute pa on pa.attrelid = k.confrelid and pa.attnum = link.referenced
-            where k.contype = 'f' and (k.confupdtype in ('c', 'n', 'd') or k.confdeltype in ('c', 'n', 'd'))
+            where k.contype = 'f'
             """;
 
     /**
@@ -238,7 +240,8 @@ final class PostgresqlSystemCatalog implements Catalog {
                 Link link = new Link(
                         new ForeignKey(row.getString(3), parent, action(row.getString(6)), action(row.getString(7))),
                         row.getString(8),
-                        row.getString(9));
+                        row.getString(9),
+                        row.getString(10));
                 Stream.of(new TableName(null, row.getString(1), child), new TableName(null, null, child))
                         .forEach(name -> all.computeIfAbsent(name, first -> new ArrayList<>())
                                 .add(link));

@@ -16,14 +16,17 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
 
-/** What a schema means for the keys and the written state of the cached roles. Immutable. */
+/** What a schema means for the keys, the references and the written state of the cached roles. Immutable. */
 public final class RoleTraits {
     private final Map<Role, KeyEquality> keys = new HashMap<>();
     private final Set<Role> setOnInsert = new HashSet<>();
     private final Set<Role> setOnUpdate = new HashSet<>();
     private final Set<Role> onWrittenViews = new HashSet<>();
 
+    private final UnconstrainedReferences unconstrained;
+
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
+        unconstrained = new UnconstrainedReferences(schema, factory.getMappingMetamodel());
         views.graph().tables().stream()
                 .flatMap(table -> views.graph().dependenciesOn(table).stream())
                 .filter(each -> each.use() == Dependency.Use.VIEW)
@@ -59,6 +62,10 @@ public final class RoleTraits {
                 .anyMatch(column -> column.equals(DatabaseSchema.ANY_COLUMN)
                         || column.equals(DatabaseSchema.WRITTEN_COLUMNS)
                         || row.readsAll(Set.of(column)));
+    }
+
+    public UnconstrainedReferences unconstrained() {
+        return unconstrained;
     }
 
     public KeyEquality keyEquality(Role role) {

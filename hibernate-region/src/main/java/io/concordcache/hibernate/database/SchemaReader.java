@@ -34,7 +34,7 @@ final class SchemaReader {
     private final Catalog catalog;
     private final CacheMapping mapping;
     private final boolean hasTenants;
-    private final Set<TableName> visited = new HashSet<>();
+    private final Map<TableName, List<Catalog.Link>> foreignKeys = new HashMap<>();
     private final Set<String> furtherSchemas = new HashSet<>();
     private final Set<Cascade> cascades = new LinkedHashSet<>();
 
@@ -72,8 +72,9 @@ final class SchemaReader {
         catalog.describe(tables);
         tables.values().removeIf(table -> !table.exists);
         byName.values().removeIf(table -> !table.exists);
-        for (TableName table : tables.keySet()) {
-            readCascadesInto(table);
+        for (Map.Entry<TableName, TableDescription> table : tables.entrySet()) {
+            readCascadesInto(table.getKey());
+            foreignKeys.getOrDefault(table.getKey(), List.of()).forEach(table.getValue()::addForeignKey);
         }
         return merge(known, byName);
     }
@@ -176,13 +177,15 @@ final class SchemaReader {
 
     /** Also follows cascades through tables that are not mapped. */
     private void readCascadesInto(TableName table) throws SQLException {
-        if (!visited.add(table)) {
+        if (foreignKeys.containsKey(table)) {
             return;
         }
+        List<Catalog.Link> own = catalog.foreignKeys(table);
+        foreignKeys.put(table, own);
         String child = SqlNames.normalize(table.name());
         Set<TableName> parents = new LinkedHashSet<>();
         Map<Catalog.ForeignKey, Map<String, String>> links = new LinkedHashMap<>();
-        for (Catalog.Link link : catalog.foreignKeys(table)) {
+        for (Catalog.Link link : own) {
             Catalog.ForeignKey key = link.key();
             String referenced = SqlNames.normalize(link.referenced());
             String column = SqlNames.normalize(link.column());

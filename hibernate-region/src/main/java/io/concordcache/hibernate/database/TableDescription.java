@@ -37,6 +37,9 @@ final class TableDescription {
     /** The columns by position, for each index of each schema. */
     private final Map<String, Map<String, SortedMap<Integer, String>>> indexes = new HashMap<>();
 
+    /** The validated foreign keys of each schema. */
+    private final Map<String, Set<DatabaseSchema.KeyColumn>> foreignKeys = new HashMap<>();
+
     TableDescription(boolean needsColumns) {
         this.needsColumns = needsColumns;
     }
@@ -60,6 +63,27 @@ final class TableDescription {
                         .collect(Collectors.toSet()))
                 .reduce((one, other) -> one.stream().filter(other::contains).collect(Collectors.toSet()))
                 .orElse(Set.of());
+    }
+
+    void addForeignKey(Catalog.Link link) {
+        String schema = link.validIn();
+        if (schema != null) {
+            foreignKeys
+                    .computeIfAbsent(schema, _ -> new HashSet<>())
+                    .add(new DatabaseSchema.KeyColumn(
+                            SqlNames.normalize(link.column()),
+                            SqlNames.normalize(link.key().parent().name())));
+        }
+    }
+
+    /** All schemas must have the key too. Their indexes tell which have the table. */
+    private Set<DatabaseSchema.KeyColumn> foreignKeys() {
+        return (indexes.isEmpty() ? foreignKeys.keySet() : indexes.keySet())
+                .stream()
+                        .map(schema -> foreignKeys.getOrDefault(schema, Set.of()))
+                        .reduce((one, other) ->
+                                one.stream().filter(other::contains).collect(Collectors.toSet()))
+                        .orElse(Set.of());
     }
 
     private static Stream<Set<String>> prefixes(SortedMap<Integer, String> index) {
@@ -98,7 +122,8 @@ final class TableDescription {
                 union(setOnInsert, derived),
                 union(union(setOnUpdate, updated), derived),
                 Set.copyOf(schemas),
-                indexed());
+                indexed(),
+                foreignKeys());
     }
 
     private static Set<String> union(Set<String> one, Set<String> other) {

@@ -37,6 +37,11 @@ public interface CachedRole {
         return found instanceof MissReason ? null : found;
     }
 
+    /** As {@link #read}, but also returns null unless this node has the value. */
+    default @Nullable Object readIfPresent(SharedSessionContractImplementor session, Bytes key) {
+        return region().reader().containsLocally(key, tag()) ? read(session, key, region().prepareRead(key)) : null;
+    }
+
     /** As {@link #read}, but returns the {@link MissReason} instead of null. */
     Object lookUp(SharedSessionContractImplementor session, Bytes key, boolean isLocal);
 

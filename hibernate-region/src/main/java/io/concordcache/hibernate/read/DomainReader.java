@@ -5,6 +5,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -194,9 +195,10 @@ public final class DomainReader {
         if (ids.size() < 2) {
             return;
         }
-        KeyCodec keys = role.region().context().keys();
+        RegionContext context = role.region().context();
+        KeyCodec keys = context.keys();
         ReferenceWalk walk =
-                isInBatch ? ReferenceWalk.ofBatch(session, keys) : ReferenceWalk.ofSingleLoads(session, keys);
+                isInBatch ? ReferenceWalk.ofBatch(session, context) : ReferenceWalk.ofSingleLoads(session, context);
         EntityPersister entity = key.entity();
         String tenant = session.getTenantIdentifier();
         for (Object id : ids) {
@@ -219,17 +221,16 @@ public final class DomainReader {
                 && !session.isDefaultReadOnly();
     }
 
-    /** Prefetches what the value refers to, and returns null if a hit costs no more statements than a miss. */
+    /** Prefetches what the value refers to, and returns null if a hit has the result of a miss, and costs no more statements. */
     private static @Nullable MissReason checkCost(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
-        if (!role.references().hasEager() && !References.hasSubselects(session, key.entity())) {
+        if (!ReferenceWalk.hasTargets(role) && !References.hasSubselects(session, key.entity())) {
             return null;
         }
         if (TransactionSync.of(session).reads().takeWalked(key.bytes())) {
             return null;
         }
-        ReferenceWalk walk =
-                ReferenceWalk.ofHit(session, role.region().context().keys());
+        ReferenceWalk walk = ReferenceWalk.ofHit(session, role.region().context());
         walk.addReferencesOf(role, key, value);
         if (walk.advance()) {
             prefetchPending(role, session, key);
@@ -239,9 +240,10 @@ public final class DomainReader {
             walk.rememberIfComplete();
         }
         EntityPersister entity = key.entity();
-        boolean isWorthServing = walk.isFree()
-                || (statements <= (mayCostACheck(role, session, key) ? 0 : 1)
-                        && new PendingLoads(session, key).isAlone())
+        boolean isWorthServing = (walk.isExact()
+                        && (walk.isFree()
+                                || (statements <= (mayCostACheck(role, session, key) ? 0 : 1)
+                                        && new PendingLoads(session, key).isAlone())))
                 || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
         return isWorthServing ? null : walk.missReason(MissReason.BYPASSED_COST);
     }

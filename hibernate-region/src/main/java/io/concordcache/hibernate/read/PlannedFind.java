@@ -78,6 +78,9 @@ public final class PlannedFind implements SessionReads.Find {
         } finally {
             reads.endLoad(outer);
         }
+        if (type == LoadEventListener.INTERNAL_LOAD_NULLABLE && event.getResult() == null) {
+            reads.onMissingTarget();
+        }
     }
 
     private void run(SessionReads reads, LoadEventListener loader) {

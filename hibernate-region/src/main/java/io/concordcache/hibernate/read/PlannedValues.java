@@ -2,7 +2,6 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,15 +32,7 @@ final class PlannedValues {
     /** Adds a value by a linearizable read. Returns null if this node does not have it. */
     @Nullable
     Object read(CachedRole role, Bytes key) {
-        Object value = values.get(key);
-        BaseRegion region = role.region();
-        if (value == null && region.reader().containsLocally(key, role.tag())) {
-            value = role.read(session, key, region.prepareRead(key));
-            if (value != null) {
-                values.put(key, value);
-            }
-        }
-        return value;
+        return values.computeIfAbsent(key, _ -> role.readIfPresent(session, key));
     }
 
     /** Notes an eager association that stays uninitialized, unless the plan reaches its target by another path. */

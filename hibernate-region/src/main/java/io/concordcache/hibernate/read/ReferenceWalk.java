@@ -4,7 +4,9 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.database.UnconstrainedReferences;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RegionReader;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -26,6 +28,7 @@ import java.util.stream.Collectors;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.metamodel.mapping.CollectionPart;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
@@ -63,8 +66,13 @@ final class ReferenceWalk {
 
     private final SharedSessionContractImplementor session;
     private final KeyCodec keys;
+    private final UnconstrainedReferences unconstrained;
     private final int maxStatements;
     private final Set<Object> visited = new HashSet<>();
+
+    /** The root, and the targets that an unconstrained reference has led to. */
+    private final Set<Bytes> proven = new HashSet<>();
+
     private final Deque<Target> queue = new ArrayDeque<>();
     private final List<Target> remote = new ArrayList<>();
 
@@ -105,46 +113,46 @@ final class ReferenceWalk {
     /** Whether one is for an entry that the transaction's isolation level forbids. */
     private boolean isIsolated;
 
+    /** Whether one may meet a missing row, which it would then treat differently than the statement of a miss. */
+    private boolean mayMeetMissingRow;
+
     private ReferenceWalk(
             SharedSessionContractImplementor session,
-            KeyCodec keys,
+            RegionContext context,
             int maxStatements,
             RegionReads.Prefetch ifNotKept) {
         this.session = session;
-        this.keys = keys;
+        keys = context.keys();
+        unconstrained = context.database().roles().unconstrained();
         this.maxStatements = maxStatements;
         this.ifNotKept = ifNotKept;
     }
 
     /** Returns a walk that prefetches no more once a hit would cost more than the one statement of a miss. */
-    static ReferenceWalk ofHit(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, 1, RegionReads.Prefetch.READ_ALONE);
+    static ReferenceWalk ofHit(SharedSessionContractImplementor session, RegionContext context) {
+        return new ReferenceWalk(session, context, 1, RegionReads.Prefetch.READ_ALONE);
     }
 
     /** Returns a walk for roots that Hibernate would load with one statement. */
-    static ReferenceWalk ofBatch(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.SKIP);
+    static ReferenceWalk ofBatch(SharedSessionContractImplementor session, RegionContext context) {
+        return new ReferenceWalk(session, context, Integer.MAX_VALUE, RegionReads.Prefetch.SKIP);
     }
 
     /** Returns a walk for roots that Hibernate would load with one statement each. */
-    static ReferenceWalk ofSingleLoads(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.READ_ALONE);
+    static ReferenceWalk ofSingleLoads(SharedSessionContractImplementor session, RegionContext context) {
+        return new ReferenceWalk(session, context, Integer.MAX_VALUE, RegionReads.Prefetch.READ_ALONE);
     }
 
     /** Reads all that a fetch plan loads with an entity. Returns the finished walk. */
     static ReferenceWalk collect(
             SharedSessionContractImplementor session, CachedRole role, RegionKey key, Object value, FetchTree plan) {
-        KeyCodec keys = role.region().context().keys();
-        ReferenceWalk walk = new ReferenceWalk(session, keys, 0, RegionReads.Prefetch.READ_ALONE);
-        walk.planned = new PlannedValues(session, keys, key, value);
+        RegionContext context = role.region().context();
+        ReferenceWalk walk = new ReferenceWalk(session, context, 0, RegionReads.Prefetch.READ_ALONE);
+        walk.planned = new PlannedValues(session, context.keys(), key, value);
         walk.visited.add(key.bytes());
+        walk.proven.add(key.bytes());
         References.scan(
-                role.references(),
-                new Reference(key.entity(), null, key.parts(), plan, null),
-                value,
-                false,
-                session,
-                walk::add);
+                role, new Reference(key.entity(), null, key.parts(), plan, null), value, false, session, walk::add);
         var _ = walk.finish();
         return walk;
     }
@@ -169,10 +177,13 @@ final class ReferenceWalk {
     /** Starts at a value that has been read. */
     void addReferencesOf(CachedRole role, RegionKey key, Object value) {
         visited.add(key.bytes());
+        if (!unconstrained.isEmpty()) {
+            proven.add(key.bytes());
+        }
         rootEntity = key.entity();
         boolean isOneOfMany =
                 References.hasSubselects(session, key.entity()) && new PendingLoads(session, key).isInBatch();
-        References.scan(role.references(), Reference.to(key), value, isOneOfMany, session, this::add);
+        References.scan(role, Reference.to(key), value, isOneOfMany, session, this::add);
     }
 
     void add(Reference root) {
@@ -203,7 +214,7 @@ final class ReferenceWalk {
                 addCached(new Target(
                         reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()), owner));
             }
-        } else if (!reference.fetches().isEmpty() || !isInSession(entity, id)) {
+        } else if (!reference.fetches().isEmpty() || isJoinedByFind(reference) || !isInSession(entity, id)) {
             if (!entity.canReadFromCache()) {
                 needsUncached |= addUncached(reference, entity.getRootEntityName(), id, owner);
             } else if (entity.getCacheAccessStrategy() instanceof CachedRole role) {
@@ -213,9 +224,34 @@ final class ReferenceWalk {
         }
     }
 
+    /** The statement of a {@code find} would notice that the row of an instance in the session has been deleted. */
+    private boolean isJoinedByFind(Reference reference) {
+        return mayDangle(reference) && TransactionSync.of(session).reads().loadType() == LoadEventListener.GET;
+    }
+
+    private boolean mayDangle(Reference reference) {
+        return reference.path() != null
+                && unconstrained.contains(reference.path().association());
+    }
+
+    /** Returns whether the load of a reference, or of what is fetched with it, may meet a missing row. */
+    private boolean isUnconstrained(Reference reference) {
+        return !unconstrained.isEmpty()
+                && (mayDangle(reference)
+                        || !reference.fetches().isEmpty()
+                        || (reference.entity() != null && unconstrained.affect(reference.entity()))
+                        || (reference.collection() != null && unconstrained.affect(reference.collection())));
+    }
+
+    /** Returns whether a hit that needs the statements has the result of a miss. */
+    boolean isExact() {
+        return !mayMeetMissingRow;
+    }
+
     /** Returns whether that has added a statement. */
     private boolean addUncached(Reference reference, String role, Object id, @Nullable Target owner) {
         int before = statements;
+        mayMeetMissingRow |= isUnconstrained(reference);
         if (visited.add(List.of(role, id))) {
             count(1, reference, owner);
         }
@@ -224,7 +260,9 @@ final class ReferenceWalk {
 
     private void addCached(Target target) {
         FetchTree fetches = target.reference.fetches();
-        if (!visited.add(fetches.isEmpty() ? target.key : new Visit(target.key, fetches))) {
+        boolean isNew = visited.add(fetches.isEmpty() ? target.key : new Visit(target.key, fetches));
+        // Another path may have counted the target without regard to its being missing.
+        if (!(mayDangle(target.reference) ? proven.add(target.key) || isNew : isNew)) {
             return;
         }
         if (fetches.isPlan()) {
@@ -285,6 +323,7 @@ final class ReferenceWalk {
     }
 
     private void count(int more, Reference reference, @Nullable Target owner) {
+        mayMeetMissingRow |= more > 0 && isUnconstrained(reference);
         int charged = chargeToOwner(more, reference);
         for (Target each = owner; each != null; each = each.owner) {
             collectionCosts.computeIfPresent(each.key, (key, cost) -> cost + more);
@@ -374,21 +413,22 @@ final class ReferenceWalk {
     private boolean expand(Target target) {
         RegionReader reader = target.role.region().reader();
         boolean hasSubselects = References.hasSubselects(session, target.reference.entity());
+        boolean needsProof = mayDangle(target.reference);
         if (planned == null
-                && !target.role.references().hasEager()
+                && !needsProof
+                && !hasTargets(target.role)
                 && !hasSubselects
                 && target.reference.fetches().isEmpty()) {
             return reader.peekDecoded(target.key) != null || reader.containsLocally(target.key, target.role.tag());
         }
-        Object value = planned == null ? reader.peekDecoded(target.key) : planned.read(target.role, target.key);
-        if (value == null && planned == null) {
-            value = reader.peek(target.key, target.role.tag());
-        }
+        Object value = planned != null
+                ? planned.read(target.role, target.key)
+                : needsProof ? target.role.readIfPresent(session, target.key) : peek(target);
         if (value == null) {
             return false;
         }
         if (!References.scan(
-                        target.role.references(),
+                        target.role,
                         target.reference,
                         value,
                         target.isOneOfMany(),
@@ -400,6 +440,25 @@ final class ReferenceWalk {
             expanded.add(target.key);
         }
         return true;
+    }
+
+    private static @Nullable Object peek(Target target) {
+        RegionReader reader = target.role.region().reader();
+        Object decoded = reader.peekDecoded(target.key);
+        return decoded != null ? decoded : reader.peek(target.key, target.role.tag());
+    }
+
+    /** Returns whether a walk can find anything in the values of a role, apart from collections with subselect fetching. */
+    static boolean hasTargets(CachedRole role) {
+        ReferenceLayout layout = role.references();
+        return layout.hasEager()
+                || (layout.hasImmediate()
+                        && !role.region()
+                                .context()
+                                .database()
+                                .roles()
+                                .unconstrained()
+                                .isEmpty());
     }
 
     /** Spares the hits that follow their own walks, if this one has found all that they need. */

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.database.UnconstrainedReferences;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -17,17 +18,23 @@ import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the associations in cached state that Hibernate loads one by one after a hit, but would join or batch after a miss. */
+/** Finds the associations in cached state that Hibernate loads one by one after a hit, but would join or batch after a miss, or whose target may be missing. */
 final class References {
     private final Reference owner;
     private final Consumer<Reference> found;
+    private final UnconstrainedReferences unconstrained;
 
     /** Null unless the owner's lazy collections count if they have subselect fetching. */
     private final @Nullable LoadQueryInfluencers subselects;
 
     private boolean hasCutCycle;
 
-    private References(Reference owner, @Nullable LoadQueryInfluencers subselects, Consumer<Reference> found) {
+    private References(
+            Reference owner,
+            @Nullable LoadQueryInfluencers subselects,
+            UnconstrainedReferences unconstrained,
+            Consumer<Reference> found) {
+        this.unconstrained = unconstrained;
         this.subselects = subselects;
         this.owner = owner;
         this.found = found;
@@ -51,13 +58,18 @@ final class References {
      * @return false if an association was left out because it has led to the owner
      */
     static boolean scan(
-            ReferenceLayout layout,
+            CachedRole role,
             Reference owner,
             Object value,
             boolean isOneOfMany,
             SharedSessionContractImplementor session,
             Consumer<Reference> found) {
-        References references = new References(owner, isOneOfMany ? session.getLoadQueryInfluencers() : null, found);
+        ReferenceLayout layout = role.references();
+        References references = new References(
+                owner,
+                isOneOfMany ? session.getLoadQueryInfluencers() : null,
+                role.region().context().database().roles().unconstrained(),
+                found);
         SessionFactoryImplementor factory = session.getFactory();
         EntityPersister entity = owner.entity();
         if (entity != null) {
@@ -95,6 +107,8 @@ final class References {
         } else if (!part.attributes.isEmpty() && state instanceof Object[] values) {
             scanAttributes(part.attributes, values, below);
         } else if (fetches.contains(part.mapping)) {
+            report(part, new Reference.Step(part.mapping, false, owner.path()), state, below);
+        } else if (part.isImmediate && unconstrained.contains(part.mapping)) {
             report(part, new Reference.Step(part.mapping, false, owner.path()), state, below);
         } else if (part.isEager || isSubselect(part)) {
             if (owner.isReachedBy(part.mapping)) {

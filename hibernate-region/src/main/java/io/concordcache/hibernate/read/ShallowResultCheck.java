@@ -68,7 +68,7 @@ public final class ShallowResultCheck {
             return false; // a hit would have the whole collection
         }
         JdbcValuesMetadata metadata = items.get(0) instanceof JdbcValuesMetadata columns ? columns : null;
-        ReferenceWalk walk = ReferenceWalk.ofHit(session, context.keys());
+        ReferenceWalk walk = ReferenceWalk.ofHit(session, context);
         try {
             JdbcValuesMapping mapping = QueryInternals.mappingProducer(query.statement())
                     .resolve(metadata, session.getLoadQueryInfluencers(), session.getFactory());
@@ -85,7 +85,7 @@ public final class ShallowResultCheck {
         } catch (RuntimeException e) {
             return true; // a native query that was cached with another result mapping; Hibernate decides
         }
-        return walk.finish() <= 1;
+        return walk.finish() <= 1 && walk.isExact();
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared

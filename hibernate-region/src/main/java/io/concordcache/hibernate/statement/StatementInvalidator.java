@@ -8,6 +8,7 @@ import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInput;
+import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.compat.statement.StatementListener;
@@ -40,6 +41,7 @@ import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -257,8 +259,8 @@ public final class StatementInvalidator implements StatementListener {
         if (transaction.pending().exist()) {
             transaction.connection().beforeSql(query.getSqlString());
         }
-        Runnable endOrigin =
-                transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
+        SelectShape shape = GeneratedSelect.shapeOf(query, execution);
+        Runnable endOrigin = transaction.origin().beginQuery(query.getSqlString(), shape);
         Runnable endReads = transaction
                 .reads()
                 .beginQuery(
@@ -266,6 +268,7 @@ public final class StatementInvalidator implements StatementListener {
                         timestamp,
                         parameters,
                         execution.getQueryOptions().getLimit());
+        Objects.requireNonNull(transaction.reads().query()).setShape(shape);
         transaction.connection().setQueryDue(true);
         if (transaction.view().awaitsProofOfSnapshot() && SelectPolicy.isPlainQuery(query, execution.getSession())) {
             transaction.view().onPlainQuery();

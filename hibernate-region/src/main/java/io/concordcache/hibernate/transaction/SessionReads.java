@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.value.Bytes;
@@ -47,6 +48,9 @@ public final class SessionReads {
         private boolean isResultOmitted;
         private @Nullable Bytes key;
         private boolean hasUsedConnection;
+
+        /** Null unless Hibernate has generated the SQL. */
+        private @Nullable SelectShape shape;
 
         private Query(
                 JdbcOperationQuery statement,
@@ -158,6 +162,10 @@ public final class SessionReads {
             this.key = key;
         }
 
+        public void setShape(@Nullable SelectShape shape) {
+            this.shape = shape;
+        }
+
         public void onConnectionUse() {
             hasUsedConnection = true;
         }
@@ -223,6 +231,7 @@ public final class SessionReads {
     private boolean hasQueriedDatabase;
     private boolean hasQueuedLoads;
     private boolean hasRefreshedInFlush;
+    private boolean hasMissedTarget;
 
     /** @param isInTransaction whether a transaction is running whose end will call {@link #reset} */
     SessionReads(
@@ -378,6 +387,17 @@ public final class SessionReads {
     /** Returns whether a query or a load by id is in progress. */
     public boolean isLoading() {
         return load != null || query != null || multiLoad != null;
+    }
+
+    /** Notes that the load of a reference has found no row, so that Hibernate sets it to null. */
+    public void onMissingTarget() {
+        hasMissedTarget = true;
+    }
+
+    /** Returns whether Hibernate may have looked for the target of a reference in the current row, and found none. */
+    public boolean mayHaveMissed(String rootName) {
+        SelectShape shape = query == null ? null : query.shape;
+        return hasMissedTarget || shape == null || shape.joinedTargets().contains(rootName);
     }
 
     public void onRefreshInFlush() {

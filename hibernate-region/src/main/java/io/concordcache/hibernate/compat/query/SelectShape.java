@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collections by role, those whose elements the statement selects
  * @param alteredEntities the root entities that may have the wrong class, or another reference than their row has
+ * @param joinedTargets the root entities that it joins as the targets of references
  * @param loadedRole the collection whose loader this is, or null
  * @param isBySubselect whether that loader finds the owners by repeating a query, whose result may have changed
  */
 public record SelectShape(
         Map<String, Coverage> collections,
         Set<String> alteredEntities,
+        Set<String> joinedTargets,
         @Nullable String loadedRole,
         boolean isBySubselect) {
     /** How the rows of a collection compare with those of a load by key, from worst to best. */
@@ -36,6 +38,7 @@ public record SelectShape(
         return new SelectShape(
                 collections.keySet().stream().collect(Collectors.toMap(role -> role, role -> Coverage.PARTIAL)),
                 alteredEntities,
+                joinedTargets,
                 null,
                 false);
     }

@@ -10,6 +10,8 @@ import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.Table;
+import org.hibernate.metamodel.mapping.EntityAssociationMapping;
+import org.hibernate.metamodel.mapping.ForeignKeyDescriptor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
@@ -95,6 +97,36 @@ public final class ModelInternals {
     public static boolean isOneToOne(ModelPart part) {
         return part instanceof ToOneAttributeMapping toOne
                 && toOne.getCardinality() == ToOneAttributeMapping.Cardinality.ONE_TO_ONE;
+    }
+
+    /** Returns whether the association's own columns name its target, and its mapping does not say that the target may be missing. */
+    public static boolean assumesForeignKey(EntityAssociationMapping part) {
+        boolean mayBeMissing = switch (part) {
+            case ToOneAttributeMapping toOne ->
+                toOne.hasNotFoundAction() || (isOneToOne(toOne) && toOne.isInternalLoadNullable());
+            case EntityCollectionPart element -> element.getNotFoundAction() != null;
+            default -> false;
+        };
+        return !mayBeMissing && part.getSideNature() == ForeignKeyDescriptor.Nature.KEY;
+    }
+
+    /** Returns false if a load fails instead, as for a reference that is not optional or is mapped with {@code NO_CONSTRAINT}. */
+    public static boolean readsMissingTargetAsNull(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne && toOne.isInternalLoadNullable();
+    }
+
+    public static boolean isOptional(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne && toOne.isNullable();
+    }
+
+    public static boolean isPrimitive(ModelPart part) {
+        return part instanceof BasicAttributeMapping attribute
+                && attribute.getPropertyAccess() != null
+                && attribute
+                        .getPropertyAccess()
+                        .getGetter()
+                        .getReturnTypeClass()
+                        .isPrimitive();
     }
 
     public static boolean refersToPrimaryKey(ModelPart part) {

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.compat.query.SelectShape.Coverage;
 import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.CollectionClassification;
 import org.hibernate.metamodel.mapping.EntityMappingType;
+import org.hibernate.metamodel.mapping.EntityValuedModelPart;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.sql.ast.tree.SqlAstNode;
@@ -59,7 +61,11 @@ final class SelectAnalyzer {
             }
         }
         return new SelectShape(
-                collections, analyzer.misreadEntities(), loaded, loaded != null && analyzer.hasRestrictedSubquery());
+                collections,
+                analyzer.misreadEntities(),
+                joinedTargets(statement),
+                loaded,
+                loaded != null && analyzer.hasRestrictedSubquery());
     }
 
     /** Analyzes an HQL or criteria query. */
@@ -77,7 +83,7 @@ final class SelectAnalyzer {
                 }
             }
         }
-        SelectShape shape = new SelectShape(collections, altered, null, false);
+        SelectShape shape = new SelectShape(collections, altered, joinedTargets(statement), null, false);
         return statement.getQueryPart() instanceof QuerySpec ? shape : shape.truncated();
     }
 
@@ -94,6 +100,21 @@ final class SelectAnalyzer {
                                 each.getNavigablePath().equals(roots.get(0).getNavigablePath()))
                 ? inner
                 : null;
+    }
+
+    private static Set<String> joinedTargets(SelectStatement statement) {
+        List<QuerySpec> queries = new ArrayList<>();
+        statement.getQueryPart().visitQuerySpecs(queries::add);
+        Stream.ofNullable(pageOf(statement)).forEach(queries::add);
+        return queries.stream()
+                .flatMap(each -> new SelectAnalyzer(each).nodes.stream())
+                .map(JoinNode::part)
+                .filter(ModelInternals::isToOne)
+                .map(each -> ((EntityValuedModelPart) each)
+                        .getEntityMappingType()
+                        .getRootEntityDescriptor()
+                        .getEntityName())
+                .collect(Collectors.toSet());
     }
 
     private static Coverage worse(Coverage one, Coverage other) {
