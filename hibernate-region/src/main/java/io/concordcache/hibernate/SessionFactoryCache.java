@@ -53,7 +53,6 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
-import io.concordcache.hibernate.transaction.FlushedKeys;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.SharedTransaction;
@@ -154,7 +153,7 @@ final class SessionFactoryCache implements RegionContext {
                 () -> database().isolation(),
                 new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
                 ReplicaDetector.withSharedAnswers(),
-                new FlushedKeys(settings.lockTimeout()),
+                () -> database().roles().hasTableWithoutTransactions(),
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller, values.roundTrips());
         verifier = settings.verify().isEnabled()

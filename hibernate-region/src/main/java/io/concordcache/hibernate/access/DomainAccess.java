@@ -5,7 +5,6 @@ import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.database.InputAnalysis;
-import io.concordcache.hibernate.database.SnapshotIsolationCheck;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
@@ -167,11 +166,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 || context().uncommitted().cover(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;
         }
-        if (!isImmutable() && (!transaction.view().allowsHits() || mayHideLostUpdate(session))) {
+        if (!isImmutable() && !isOnlyRead(transaction) && !transaction.view().allowsHits()) {
             return MissReason.BYPASSED_ISOLATION;
-        }
-        if (transaction.view().isAboutToChange(handle(), key)) {
-            return MissReason.LOCKED;
         }
         return context().freshness().bypassReason(role, key, session);
     }
@@ -187,11 +183,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                         && transaction.view().shows(version));
     }
 
-    private boolean mayHideLostUpdate(SharedSessionContractImplementor session) {
-        SnapshotIsolationCheck check = context().database().snapshotIsolation();
-        return check.isOn()
-                && TransactionSync.of(session).view().mayMissConflicts()
-                && check.protects(Arrays.asList(querySpaces(session.getFactory().getMappingMetamodel(), role.name())));
+    private boolean isOnlyRead(TransactionSync transaction) {
+        return transaction.view().endsAfterFirstFind() && !references().hasImmediate();
     }
 
     /** Returns whether the role is an entity that is never updated and reads no other rows, or its natural id. */

@@ -39,7 +39,6 @@ public final class DatabaseProbe {
     private final DatabaseSettings.Handling hiddenTriggers;
     private final ConnectionSources sources;
     private final boolean isAmbiguous;
-    private final SnapshotIsolationCheck snapshotIsolation;
     private final RowVisibility visibility;
     private final KnownSchema known;
     private final LateTables lateTables;
@@ -62,7 +61,6 @@ public final class DatabaseProbe {
             ReplicaDetector replicas) {
         this.replicas = replicas;
         hiddenTriggers = settings.visibility().hiddenTriggers();
-        snapshotIsolation = new SnapshotIsolationCheck(factory, settings.visibility());
         this.factory = factory;
         identity = settings.database().isEmpty() ? null : settings.database();
         sources = ConnectionSources.of(factory);
@@ -224,11 +222,6 @@ public final class DatabaseProbe {
         return known.inputs();
     }
 
-    /** Returns which tables rely on the database to detect lost updates. */
-    public SnapshotIsolationCheck snapshotIsolation() {
-        return snapshotIsolation;
-    }
-
     /** Returns which rows all connections share. Does not block. */
     public RowVisibility visibility() {
         probeInBackground();
@@ -286,7 +279,6 @@ public final class DatabaseProbe {
                         ? null
                         : DatabaseName.of(connection);
                 isolation = connection.getTransactionIsolation();
-                snapshotIsolation.run(connection);
                 var _ = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);

@@ -24,9 +24,15 @@ public final class RoleTraits {
     private final Set<Role> onWrittenViews = new HashSet<>();
 
     private final UnconstrainedReferences unconstrained;
+    private final boolean hasTableWithoutTransactions;
 
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
         unconstrained = new UnconstrainedReferences(schema, factory.getMappingMetamodel());
+        WriteCatalog writes = schema.writes();
+        hasTableWithoutTransactions = writes != null
+                && schema.traits().keySet().stream()
+                        .anyMatch(table -> writes.relation("", table) instanceof WriteCatalog.Relation relation
+                                && relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE));
         views.graph().tables().stream()
                 .flatMap(table -> views.graph().dependenciesOn(table).stream())
                 .filter(each -> each.use() == Dependency.Use.VIEW)
@@ -62,6 +68,11 @@ public final class RoleTraits {
                 .anyMatch(column -> column.equals(DatabaseSchema.ANY_COLUMN)
                         || column.equals(DatabaseSchema.WRITTEN_COLUMNS)
                         || row.readsAll(Set.of(column)));
+    }
+
+    /** Returns whether a rollback does not undo the writes to some table whose content may be cached. */
+    public boolean hasTableWithoutTransactions() {
+        return hasTableWithoutTransactions;
     }
 
     public UnconstrainedReferences unconstrained() {

@@ -72,9 +72,6 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (transaction.pending().coverSpace(this, space) || isUncommitted(space)) {
             return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
         }
-        if (transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)) {
-            return unknown(transaction, MissReason.LOCKED);
-        }
         MissReason bypass = context().freshness().bypassReasonOfSpace(String.valueOf(key), session);
         if (bypass != null) {
             return unknown(transaction, bypass);

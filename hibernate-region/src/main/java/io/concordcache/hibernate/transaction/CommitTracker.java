@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.connection.SqlObserver;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.raft.jdbc.CommitFailures;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.hibernate.SessionEventListener;
 import org.hibernate.dialect.Dialect;
@@ -29,6 +30,7 @@ final class CommitTracker {
 
     private final SharedSessionContractImplementor session;
     private final Supplier<SharedTransaction<?>> transaction;
+    private final BooleanSupplier rollbackMayKeepWrites;
     private final Runnable onUnreportedEnd;
     private @Nullable Runnable undecided;
     private Phase phase = Phase.RUNNING;
@@ -38,7 +40,9 @@ final class CommitTracker {
     CommitTracker(
             SharedSessionContractImplementor session,
             Supplier<SharedTransaction<?>> transaction,
+            BooleanSupplier rollbackMayKeepWrites,
             Runnable onUnreportedEnd) {
+        this.rollbackMayKeepWrites = rollbackMayKeepWrites;
         this.onUnreportedEnd = onUnreportedEnd;
         this.session = session;
         this.transaction = transaction;
@@ -92,7 +96,9 @@ final class CommitTracker {
 
     /** Returns whether a rollback may leave flushed changes in the database. */
     boolean mayHaveCommitted() {
-        return transaction.get().mayHaveCommitted() || ConnectionObserver.isProvided(session);
+        return transaction.get().mayHaveCommitted()
+                || ConnectionObserver.isProvided(session)
+                || rollbackMayKeepWrites.getAsBoolean();
     }
 
     void beforeCommit() {

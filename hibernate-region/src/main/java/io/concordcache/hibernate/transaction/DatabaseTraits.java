@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.connection.SpringIsolation;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,5 +18,5 @@ public record DatabaseTraits(
         Supplier<@Nullable Integer> defaultIsolation,
         SpringIsolation spring,
         ReplicaDetector replicas,
-        FlushedKeys flushedKeys,
+        BooleanSupplier rollbackMayKeepWrites,
         Consumer<String> warnOnce) {}

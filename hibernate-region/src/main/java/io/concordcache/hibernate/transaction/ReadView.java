@@ -6,9 +6,7 @@ import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RecentLoads;
-import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ServerRole;
@@ -335,7 +333,7 @@ public final class ReadView {
                     "SERIALIZABLE transactions read mutable data from the database, which must see their reads. So do those at REPEATABLE READ, except on PostgreSQL, MySQL and MariaDB");
             return false;
         }
-        if (lacksSnapshot() && !endsAfterFirstFind()) {
+        if (lacksSnapshot()) {
             database.warnOnce()
                     .accept("At REPEATABLE READ, a transaction's first read goes to the database, to fix its snapshot"
                             + REMEDY);
@@ -463,16 +461,6 @@ public final class ReadView {
                     : SelectEffect.FIXES_SNAPSHOT;
         }
         return hasReadPlainly ? SelectEffect.USES_SNAPSHOT : SelectEffect.FIXES_SNAPSHOT;
-    }
-
-    /** Returns whether MariaDB would not notice a concurrent change of what the transaction reads from the cache now. */
-    public boolean mayMissConflicts() {
-        return lacksSnapshot() && !endsAfterFirstFind();
-    }
-
-    /** Returns whether a key that this node is about to change would be read before the snapshot. */
-    public boolean isAboutToChange(RoleHandle role, Bytes key) {
-        return database.flushedKeys().covers(role, key) && lacksSnapshot();
     }
 
     /** Returns whether the database would show the state of a current entry that has this version. */

@@ -52,7 +52,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         connection = new SessionConnection(
                 session,
                 view,
-                new CommitTracker(session, () -> own, this::failWriters),
+                new CommitTracker(session, () -> own, database.rollbackMayKeepWrites(), this::failWriters),
                 () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
         reads = new SessionReads(session, store.loads(), () -> timing.ownsTransaction(), this::connection);

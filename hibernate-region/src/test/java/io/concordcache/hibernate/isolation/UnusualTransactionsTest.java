@@ -32,6 +32,27 @@ class UnusualTransactionsTest extends BankFixture {
     }
 
     @Test
+    void aRollbackKeepsAWriteToATableWithoutTransactions() {
+        String database = createDatabase();
+        DatabaseServer.execute(
+                database,
+                "create table Account (id bigint primary key, balance int, customer_id bigint) engine = MyISAM");
+        open(database, Map.of("hibernate.hbm2ddl.auto", "update"));
+        warm(node);
+
+        node.inSession(session -> {
+            session.beginTransaction();
+            session.find(Account.class, 1L).balance = 7;
+            session.flush();
+            session.getTransaction().rollback();
+        });
+
+        assertThat(DatabaseServer.select(url, "select balance from Account where id = 1"))
+                .isEqualTo("7");
+        other.inSession(session -> assertThat(balance(session, 1)).isEqualTo(7));
+    }
+
+    @Test
     void whatTheTransactionOfASuppliedConnectionRollsBackIsNotCached() throws SQLException {
         open(Map.of());
         try (Connection connection = begin("update Account set balance = 7");

@@ -77,8 +77,7 @@ public enum MissReason {
     /** The same read after the commit would often miss too. */
     BYPASSED_OWN_WRITE,
     BYPASSED_ISOLATION(
-            "The transaction's isolation level forbids the hit. Use READ COMMITTED where it suffices, if the database has it."
-                    + " With MariaDB's innodb_snapshot_isolation, a read-only transaction or a @Version also restores the hit."),
+            "The transaction's isolation level forbids the hit. Use READ COMMITTED where it suffices, if the database has it."),
     BYPASSED_SQL_CHANGES(
             "Changes by plain SQL were not recorded, or not applied in time. If that continues, fix the cause that the log names."),
     /** Usually follows from an outage too, and has its own alert. */
