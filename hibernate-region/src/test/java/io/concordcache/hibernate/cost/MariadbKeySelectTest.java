@@ -14,7 +14,9 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -92,6 +94,19 @@ class MariadbKeySelectTest extends FamilyFixture {
     void createDatabase() throws IOException {
         url = SharedServers.take(database()).createDatabase();
         settings.put("hibernate.connection.isolation", "REPEATABLE_READ");
+    }
+
+    /** Reads without a transaction, whose first read would be a miss. */
+    @Override
+    String read(Class<?> type, Object id) {
+        Supplier<String> find = () -> factory.fromSession(session -> Objects.toString(session.find(type, id), null));
+        String found = find.get();
+        if (found != null) {
+            assertThat(Databases.selects(factory, () -> assertThat(find.get()).isEqualTo(found)))
+                    .as("selects of a second read")
+                    .isZero();
+        }
+        return found;
     }
 
     private void openWarm() {
