@@ -74,7 +74,7 @@ public final class LoadedStateRecorder implements ListenerObserver.LoadObserver,
         if (entity.hasNaturalIdCache()) {
             checkNaturalId(event, entity);
         }
-        return mayChange ? watch(event.getState(), entity, TransactionSync.of(event.getSession())) : NOTHING;
+        return mayChange ? watch(event, entity) : NOTHING;
     }
 
     /** Checks a row. A hit has been checked as it was converted, and differs in that it already has an entry. */
@@ -98,12 +98,13 @@ public final class LoadedStateRecorder implements ListenerObserver.LoadObserver,
     }
 
     @SuppressWarnings("ReferenceEquality") // identity is meant
-    private Runnable watch(Object[] state, EntityPersister entity, TransactionSync transaction) {
-        LoadOrigin origin = transaction.origin();
+    private Runnable watch(PreLoadEvent event, EntityPersister entity) {
+        LoadOrigin origin = TransactionSync.of(event.getSession()).origin();
+        Object[] state = event.getState();
         Object[] before = state.clone();
         Object[] copies = copy(state, entity);
-        if (copies != null && entity.canWriteToCache()) {
-            transaction.origin().rowRecord().keepOriginal(state, copies);
+        if (copies != null && entity.canWriteToCache() && !isHit(event)) {
+            origin.rowRecord().keepOriginal(state, copies);
         }
         Type[] types = entity.getPropertyTypes();
         IntPredicate isChanged = i -> copies == null

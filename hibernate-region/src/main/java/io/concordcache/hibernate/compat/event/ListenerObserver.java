@@ -18,6 +18,7 @@ import org.hibernate.event.spi.PreLoadEvent;
 import org.hibernate.event.spi.PreLoadEventListener;
 import org.hibernate.event.spi.PreUpdateEvent;
 import org.hibernate.event.spi.PreUpdateEventListener;
+import org.hibernate.internal.EmptyInterceptor;
 
 /**
  * Surrounds the listeners that can change an entity's state or veto its write. A listener of the cache could not do that, because applications add theirs
@@ -26,11 +27,14 @@ import org.hibernate.event.spi.PreUpdateEventListener;
 public final class ListenerObserver {
     private static final boolean INTERCEPTS_STATELESS_ROWS = HibernateVersion.isAtLeast(8, 0);
 
+    private static final List<Class<?>> HIBERNATES_INTERCEPTORS = List.of(Interceptor.class, EmptyInterceptor.class);
+
     private static final ClassValue<Boolean> INTERCEPTS_LOADS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> interceptor) {
             return Stream.of(interceptor.getMethods())
-                    .anyMatch(each -> each.getName().equals("onLoad") && each.getDeclaringClass() != Interceptor.class);
+                    .anyMatch(each -> each.getName().equals("onLoad")
+                            && !HIBERNATES_INTERCEPTORS.contains(each.getDeclaringClass()));
         }
     };
 
