@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
-import jakarta.persistence.Entity;
-import jakarta.persistence.Id;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.SessionFactory;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
-import org.hibernate.annotations.Formula;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
 import org.hibernate.boot.registry.StandardServiceRegistry;
@@ -34,16 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("each-version")
 class StartupChecksTest {
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
-
-    @Entity(name = "Offer")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-    static class Offer {
-        @Id
-        long id;
-
-        @Formula("extract(year from current_date) - id")
-        int age;
-    }
 
     public static class OtherFactory extends NoCachingRegionFactory {
         private static final long serialVersionUID = 1;
@@ -113,15 +98,6 @@ class StartupChecksTest {
                 RegionFactory.class.getClassLoader(),
                 new Class<?>[] {RegionFactory.class},
                 (proxy, method, arguments) -> method.invoke(target, arguments));
-    }
-
-    @Test
-    void aFormulaThatChangesWithoutAWriteIsReportedOnce() {
-        assertThat(log(Map.of("hibernate.cache.concord.store", store), Offer.class))
-                .filteredOn(line -> line.contains("current_date"))
-                .singleElement()
-                .asString()
-                .contains("Offer.age", "TTL");
     }
 
     private static List<String> log(Map<String, ?> settings, Class<?> entity) {

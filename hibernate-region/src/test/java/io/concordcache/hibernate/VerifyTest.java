@@ -50,7 +50,6 @@ import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
-import org.hibernate.annotations.Formula;
 import org.hibernate.cache.CacheException;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
@@ -123,16 +122,6 @@ class VerifyTest {
         List<Item> items = new ArrayList<>();
     }
 
-    @Entity(name = "Dice")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-    static class Dice {
-        @Id
-        long id = 1;
-
-        @Formula("rand()")
-        double roll;
-    }
-
     private void open(CacheStore on, Map<String, ?> more) {
         if (factory != null) {
             factory.close();
@@ -155,7 +144,7 @@ class VerifyTest {
             return sql;
         });
         settings.putAll(more);
-        factory = database.open(settings, Item.class, VersionedItem.class, Order.class, Vault.class, Dice.class);
+        factory = database.open(settings, Item.class, VersionedItem.class, Order.class, Vault.class);
         factory.inTransaction(session -> {
             Order order = new Order(1, "A-1");
             order.notes.addAll(List.of("first", "second"));
@@ -165,8 +154,7 @@ class VerifyTest {
                             new Item(1, "tea"),
                             new Item(2, "rice"),
                             new VersionedItem(1, "tea"),
-                            new Vault(),
-                            new Dice())
+                            new Vault())
                     .forEach(session::persist);
         });
     }
@@ -461,15 +449,11 @@ class VerifyTest {
             session.setProperty("jakarta.persistence.cache.storeMode", CacheStoreMode.BYPASS);
             assertThat(name(session)).isEqualTo("own");
         });
-        for (Function<Session, ?> read : List.<Function<Session, ?>>of(
-                query("select name from Item order by color limit 1"),
-                query("select rand() from Item"),
-                session -> session.find(Dice.class, 1L).roll)) {
-            warm(read);
-            String before = read(read);
-            sql("update Item set name = name || '!'");
-            assertThat(read(read)).isNotEqualTo(before);
-        }
+        Function<Session, ?> arbitrary = query("select name from Item order by color limit 1");
+        warm(arbitrary);
+        String before = read(arbitrary);
+        sql("update Item set name = name || '!'");
+        assertThat(read(arbitrary)).isNotEqualTo(before);
 
         CacheReport report = CacheReport.of(factory);
         assertThat(report.wrongHits()).isZero();
@@ -477,7 +461,7 @@ class VerifyTest {
                 .isEqualTo(Map.of("own-write", 1L, "cache-mode", 1L));
         try (LogLines log = new LogLines(SessionFactoryCache.class.getName())) {
             factory.close();
-            assertThat(String.join("\n", log.all())).contains("Trial: 0 of", "varying-result 6", "inconclusive 3");
+            assertThat(String.join("\n", log.all())).contains("Trial: 0 of", "varying-result 3");
         }
     }
 

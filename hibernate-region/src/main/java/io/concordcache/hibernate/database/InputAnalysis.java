@@ -32,10 +32,11 @@ public final class InputAnalysis {
      * What a role or a query reads.
      *
      * @param unknown describes an input that prevents caching; null if there is none
+     * @param lacksNames whether it names a relation that a newer catalog may have
      * @param sources the {@linkplain SqlNames#qualified qualified names} of the relations that it reads with the session's rights
      * @param spaces for each table of a query, the query spaces of which it needs one
      */
-    public record Inputs(@Nullable String unknown, Set<String> sources, List<Set<String>> spaces) {
+    public record Inputs(@Nullable String unknown, boolean lacksNames, Set<String> sources, List<Set<String>> spaces) {
         /** Adds to the spaces that Hibernate knows those that it lacks. */
         public Set<String> spacesBesides(Set<String> known) {
             Set<String> all = known;
@@ -67,7 +68,7 @@ public final class InputAnalysis {
             InputWalk walk = new InputWalk(sources.all(), database);
             Set<String> names = new HashSet<>(walk.sources());
             names.addAll(sources.declared());
-            roles.put(role, new Inputs(walk.unknown(), names, List.of()));
+            roles.put(role, new Inputs(walk.unknown(), walk.lacksNames(), names, List.of()));
         });
         views = new ViewGraph(mapping, schema.views(), hidden);
     }
@@ -134,6 +135,6 @@ public final class InputAnalysis {
         String unknown = walk.unknown() != null || unwatched.isEmpty()
                 ? walk.unknown()
                 : "the table " + unwatched.iterator().next() + ", which the mapping does not read";
-        return new Inputs(unknown, walk.sources(), spaces);
+        return new Inputs(unknown, walk.lacksNames(), walk.sources(), spaces);
     }
 }

@@ -68,6 +68,7 @@ final class InputWalk {
     private final Set<ReadCatalog.Relation> relatives = new HashSet<>();
     private @Nullable String unknown;
     private boolean combinesRows;
+    private boolean lacksNames;
 
     InputWalk(SqlInputs inputs, Database database) {
         this.database = database;
@@ -106,6 +107,11 @@ final class InputWalk {
     @Nullable
     String unknown() {
         return unknown;
+    }
+
+    /** Returns whether a newer catalog may tell more. */
+    boolean lacksNames() {
+        return lacksNames;
     }
 
     /** Returns null unless the text names a view or synonym. */
@@ -161,6 +167,7 @@ final class InputWalk {
         if (found.isEmpty() && database.isMappedTable(name)) {
             tables.add(name.name());
         } else if (found.isEmpty()) {
+            lacksNames |= !name.isOfSystem();
             addHidden(declared, name.qualified() + ", which is not among the application's tables and views");
         }
         for (ReadCatalog.Relation relation : found) {

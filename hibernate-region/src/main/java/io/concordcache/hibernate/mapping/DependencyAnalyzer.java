@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.mapping.Dependency.Use;
-import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -301,8 +300,7 @@ final class DependencyAnalyzer {
 
     /** Returns null if the query may read any column. */
     private @Nullable Set<String> columnsOf(String query) {
-        boolean readsAll = Bindings.read(metadata, query).may(DependencyAnalyzer::selectsAllColumns)
-                || selectsAllColumns(SqlText.guess(query)); // a function may run a string
+        boolean readsAll = Bindings.read(metadata, query).may(DependencyAnalyzer::selectsAllColumns);
         return readsAll ? null : SqlNames.words(query);
     }
 

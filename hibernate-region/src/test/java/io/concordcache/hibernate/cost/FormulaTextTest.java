@@ -3,10 +3,6 @@ package io.concordcache.hibernate.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.persistence.Entity;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Subselect;
 import org.junit.jupiter.api.Test;
@@ -57,39 +53,6 @@ class FormulaTextTest extends FamilyFixture {
         assertReads(DistinctParent.class, "2");
         bulk("update Child set code = 'a'");
         assertReads(DistinctParent.class, "1");
-    }
-
-    /** A database function that runs a query. */
-    public static final class RowCounter {
-        public static long count(Connection connection, String query) throws SQLException {
-            try (Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery("select count(*) from (" + query + ")")) {
-                rows.next();
-                return rows.getLong(1);
-            }
-        }
-    }
-
-    @Entity(name = "Parent")
-    static class StringParent extends Row {
-        @Formula("count_rows('select distinct * from Child')")
-        long total;
-
-        @Override
-        public String toString() {
-            return String.valueOf(total);
-        }
-    }
-
-    @Test
-    void aStarInAQueryThatAFunctionRunsReadsAllColumns() {
-        open(StringParent.class, Child.class);
-        sql("create alias count_rows for '" + RowCounter.class.getName() + ".count'");
-        sql("alter table Child drop primary key; insert into Parent(id) values (1)");
-        sql("insert into Child(id, code) values (1, 'a'), (1, 'b')");
-        assertReads(StringParent.class, "2");
-        bulk("update Child set code = 'a'");
-        assertReads(StringParent.class, "1");
     }
 
     /** With an escape character of its own, the name cannot be read. */

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.cost;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import jakarta.persistence.Column;
 import jakarta.persistence.ConstraintMode;
@@ -106,7 +106,8 @@ class HiddenChangeTest extends FamilyFixture {
     void aRestrictionReadsTheEditedColumnThroughAView(Edit edit) {
         openWithChildren(RestrictedParent.class, ViewedChild.class);
         sql("create view Shown as select id from Child where name = 'a'");
-        write(session -> assertThat(session.find(RestrictedParent.class, 1L)).hasToString("[1]")); // finds the new view
+        await().ignoreException(AssertionError.class)
+                .until(() -> read(RestrictedParent.class, 1L) != null); // finds the new view
         assertReads(RestrictedParent.class, "[1]");
         renameFirst(ViewedChild.class, edit);
         assertReads(RestrictedParent.class, "[]");

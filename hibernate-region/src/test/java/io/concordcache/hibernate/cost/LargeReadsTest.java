@@ -16,11 +16,9 @@ import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.definition.Definitions;
-import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CacheStoreMode;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
-import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -35,6 +33,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -53,6 +52,7 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.cache.spi.RegionFactory;
+import org.hibernate.internal.util.SerializationHelper;
 import org.hibernate.query.SelectionQuery;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -81,14 +81,10 @@ class LargeReadsTest {
     private static final String QUERIES = RegionFactory.DEFAULT_QUERY_RESULTS_REGION_UNQUALIFIED_NAME;
     private static final AtomicLong ENCODED_PARTS = new AtomicLong();
 
+    /** Counts how often its entity is encoded. */
     @Immutable
-    static final class Label implements Serializable {
+    static final class Probe implements Serializable {
         private static final long serialVersionUID = 1;
-        final String text;
-
-        Label(String text) {
-            this.text = text;
-        }
 
         private void writeObject(ObjectOutputStream out) throws IOException {
             if (StackWalker.getInstance()
@@ -97,18 +93,6 @@ class LargeReadsTest {
                 ENCODED_PARTS.incrementAndGet();
             }
             out.defaultWriteObject();
-        }
-    }
-
-    static class LabelConverter implements AttributeConverter<Label, String> {
-        @Override
-        public String convertToDatabaseColumn(Label label) {
-            return label == null ? null : label.text;
-        }
-
-        @Override
-        public Label convertToEntityAttribute(String text) {
-            return text == null ? null : new Label(text);
         }
     }
 
@@ -142,8 +126,9 @@ class LargeReadsTest {
         @Version
         int version;
 
-        @Convert(converter = LabelConverter.class)
-        Label label;
+        String label;
+
+        Probe probe;
 
         @ManyToOne(fetch = FetchType.LAZY)
         Machine machine;
@@ -232,8 +217,11 @@ class LargeReadsTest {
         other = nodes.get(1);
         sql(
                 "insert into Machine(id) values (1)",
-                "insert into Part(id, version, label, machine_id) select x, 0, 'old', case when x <= %d then 1 end from system_range(1, %d)"
-                        .formatted(ROWS, ROWS + BOUND));
+                "insert into Part(id, version, label, probe, machine_id) select x, 0, 'old', X'%s', case when x <= %d then 1 end from system_range(1, %d)"
+                        .formatted(
+                                HexFormat.of().formatHex(SerializationHelper.serialize(new Probe())),
+                                ROWS,
+                                ROWS + BOUND));
     }
 
     private void sql(String... statements) {
@@ -458,7 +446,7 @@ class LargeReadsTest {
             session.setCacheStoreMode(CacheStoreMode.BYPASS);
             assertThat(LongStream.rangeClosed(first, ROWS)
                             .filter(id -> other.getCache().contains(Part.class, id))
-                            .mapToObj(id -> session.find(Part.class, id).label.text)
+                            .mapToObj(id -> session.find(Part.class, id).label)
                             .distinct())
                     .isSubsetOf("new");
         });

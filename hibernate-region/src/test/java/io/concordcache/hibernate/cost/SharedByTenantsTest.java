@@ -36,6 +36,7 @@ class SharedByTenantsTest {
                 SessionFactory factory =
                         new Databases().open(Map.of("hibernate.cache.concord.store", store), Site.class)) {
             inTenant(factory, "a", session -> List.of(0L, 1L).forEach(id -> CostEntities.add(session, new Site(), id)));
+            inTenant(factory, "a", session -> List.of(0L, 1L).forEach(id -> session.find(Site.class, id)));
             inTenant(factory, "b", session -> session.find(Site.class, 0L).note = "x");
 
             inTenant(factory, "a", session -> {

@@ -172,7 +172,7 @@ class DifferentialCanaryTest {
                                         Map.of(),
                                         schema.writes()));
             }
-            case QUERY_SPACES -> graph.querySpacesOf("charge").remove("Invoice");
+            case QUERY_SPACES -> graph.querySpacesOf("charge").clear();
             case SHARED_BY_TENANTS ->
                 ((Set<Role>) field(mapping, "perTenant").get(mapping))
                         .add(new Role(Role.Kind.ENTITY, VisibilityEntities.Tariff.class.getName()));
@@ -190,7 +190,8 @@ class DifferentialCanaryTest {
                         .getEntityDescriptor(SerializedEntities.Product.class);
                 Field builder = AbstractEntityPersister.class.getDeclaredField("cacheEntryHelper");
                 builder.setAccessible(true);
-                field(builder.get(entity), "checkedAttributes").set(builder.get(entity), new int[0]);
+                Object guard = field(builder.get(entity), "guard").get(builder.get(entity));
+                field(guard, "checkedAttributes").set(guard, new int[0]);
             }
             case STATELESS_WRITES ->
                 ignoreMutations(context, (session, instance) -> session instanceof StatelessSession);
