@@ -26,6 +26,10 @@ record GeneratedQuery(
         NATIVE_WITHOUT_TABLES
     }
 
+    boolean fetches() {
+        return form == Form.FETCH_JOIN || form == Form.GRAPH;
+    }
+
     GeneratedQuery withPage(Integer first, Integer max) {
         return new GeneratedQuery(form, view, condition, arguments, first, max);
     }
@@ -52,7 +56,7 @@ record GeneratedQuery(
         }
         // With a cached plan, a page of a fetch depends on the earlier queries of the session factory, even without a
         // second-level cache.
-        if (form == Form.FETCH_JOIN || form == Form.GRAPH) {
+        if (fetches()) {
             query.setQueryPlanCacheable(false);
         }
         return query.setCacheable(true).list();

@@ -148,6 +148,9 @@ final class QueryRounds {
     }
 
     private GeneratedQuery withRandomPage(GeneratedQuery query) {
+        if (model == Model.RESOLVED_FILTER && query.fetches()) {
+            return query; // Hibernate 7.4 cannot page the fetch of a filtered collection, even without a cache
+        }
         Integer first = random.nextInt(4) == 0 ? null : random.nextInt(Step.IDS);
         Integer max = random.nextInt(4) == 0 ? null : 1 + random.nextInt(2);
         return query.withPage(first, max);
