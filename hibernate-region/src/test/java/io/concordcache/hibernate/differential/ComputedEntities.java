@@ -19,6 +19,9 @@ import org.hibernate.annotations.View;
 
 /** Entities whose rows depend on more than the mapping shows. {@link DatabaseObjects} has their views and triggers. */
 final class ComputedEntities {
+    /** The only filter whose argument a session does not set. */
+    static final String RESOLVED_FILTER = "notCurrent";
+
     private ComputedEntities() {}
 
     /** Resolves the filter bound of the running {@link Script}. */
@@ -34,19 +37,19 @@ final class ComputedEntities {
     @Entity(name = "Desk")
     @Cache(usage = READ_WRITE)
     @FilterDef(
-            name = "notCurrent",
+            name = RESOLVED_FILTER,
             parameters = @ParamDef(name = "current", type = Integer.class, resolver = CurrentBound.class),
             defaultCondition = "amount <> :current")
     static class Desk extends Row {
         @OneToMany(mappedBy = "desk")
-        @Filter(name = "notCurrent")
+        @Filter(name = RESOLVED_FILTER)
         @Cache(usage = READ_WRITE)
         Set<Memo> memos = new HashSet<>();
     }
 
     @Entity(name = "Memo")
     @Cache(usage = READ_WRITE)
-    @Filter(name = "notCurrent")
+    @Filter(name = RESOLVED_FILTER)
     static class Memo extends Row {
         @ManyToOne(fetch = FetchType.LAZY)
         Desk desk;

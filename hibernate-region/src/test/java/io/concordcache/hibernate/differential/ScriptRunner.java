@@ -96,7 +96,7 @@ final class ScriptRunner {
         ComputedEntities.CurrentBound.VALUE.set(bound);
         for (String name : factory.getDefinedFilterNames()) {
             Filter filter = session.enableFilter(name);
-            if (filter.getFilterDefinition().getParameterNames().contains("bound")) {
+            if (!name.equals(ComputedEntities.RESOLVED_FILTER)) {
                 filter.setParameter("bound", bound);
             }
         }
