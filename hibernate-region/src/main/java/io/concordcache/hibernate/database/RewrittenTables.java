@@ -79,17 +79,16 @@ public final class RewrittenTables {
         return trust.readers;
     }
 
-    /** Returns whether a reader must neither be served nor stored. Null stands for any query. */
-    public boolean cover(@Nullable Object reader) {
+    /** Returns whether a reader must neither be served nor stored. */
+    public boolean cover(Object reader) {
         return !all.isEmpty()
-                && (reader == null
-                        || all.contains(SqlSources.ANY)
+                && (all.contains(SqlSources.ANY)
                         || tablesOf(reader).stream()
                                 .anyMatch(each -> each.equals(SqlSources.ANY) || all.contains(each)));
     }
 
     /** Returns false if the session has an inspector of its own, which has not seen the reader's SQL yet. The caller must then ask the database. */
-    public boolean allowHit(SharedSessionContractImplementor session, @Nullable Object reader) {
+    public boolean allowHit(SharedSessionContractImplementor session, Object reader) {
         return !haveSessionsOwnInspectors
                 || !(InspectorObserver.listenerOf(session) instanceof Inspection inspection)
                 || inspection.allowsHit(reader);
@@ -145,8 +144,8 @@ public final class RewrittenTables {
             this.trusted = trusted;
         }
 
-        boolean allowsHit(@Nullable Object reader) {
-            if (trusted == null || (reader != null && trusted.contains(reader))) {
+        boolean allowsHit(Object reader) {
+            if (trusted == null || trusted.contains(reader)) {
                 return true;
             }
             refused = reader;

@@ -71,7 +71,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return lookups.onUnknownInput(input);
         }
         query.setSpaces(analysis.spacesOf(query.statement()));
-        if (!context().database().visibility().isSharedQuery(query.statement())) {
+        if (!context().database().visibility().isSharedQuery(query.statement())
+                || context().rewrites().cover(query.statement().getSqlString())) {
             return MissReason.BYPASSED_VISIBILITY;
         }
         if (!isUsable()) {
@@ -105,6 +106,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 && schema.views().keySet().stream().map(SqlNames::normalize).noneMatch(name::equals);
     }
 
+    private static String sqlOf(SharedSessionContractImplementor session) {
+        return Objects.requireNonNull(TransactionSync.of(session).reads().query())
+                .statement()
+                .getSqlString();
+    }
+
     /** Hibernate's key is ignored, because queries with different rows can share it. The session must not bypass the region. */
     private static Bytes key(SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
@@ -117,6 +124,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         ReadView view = TransactionSync.of(session).view();
         if (bypass != null || !(view.lacksSnapshot() || view.allowsHits())) {
             lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
+            return null;
+        }
+        if (!context().rewrites().allowHit(session, sqlOf(session))) {
+            lookups.miss(MissReason.BYPASSED_VISIBILITY);
             return null;
         }
         if (!allowsHits()) {

@@ -126,7 +126,8 @@ class InspectorTest extends LibraryFixture {
         return Stream.of(
                 new Read(PRICE, 10, 5),
                 new Read(find(Item.class, 1, item -> List.copyOf(item.tags)), List.of("new"), List.of("old")),
-                new Read(session -> session.bySimpleNaturalId(Item.class).load("a").id, 1L, 2L));
+                new Read(session -> session.bySimpleNaturalId(Item.class).load("a").id, 1L, 2L),
+                new Read(query("select max(price) from item"), 10, 6));
     }
 
     private Object readWith(StatementInspector inspector, Function<Session, Object> read) {
