@@ -195,9 +195,9 @@ class InspectorTest extends LibraryFixture {
 
         assertCaches(VISITS, 0);
         try (StatelessSession session = reader.withStatelessOptions()
-                .statementInspector((StatementInspector) sql -> sql + " and visits > 0")
+                .statementInspector((StatementInspector) sql -> sql.replaceFirst("\\w+\\.visits", "7"))
                 .openStatelessSession()) {
-            assertThat(session.get(Visitor.class, 1L)).isNull();
+            assertThat(session.get(Visitor.class, 1L).visits).isEqualTo(7);
         }
     }
 

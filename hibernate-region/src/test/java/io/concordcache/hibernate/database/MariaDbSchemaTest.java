@@ -99,6 +99,7 @@ class MariaDbSchemaTest extends SchemaContract {
     @Test
     void aTriggerWhoseSourceIsHiddenMayWriteAnythingUnlessItIsIgnored() {
         admin(NOTE, FOLDER, "create trigger audit after insert on note for each row delete from folder");
+        admin("revoke trigger on * from clerk");
         open(Note.class);
         assertThat(insert()).isFalse();
 

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import static org.awaitility.Awaitility.await;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
 import io.concordcache.hibernate.ConcordDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
@@ -80,8 +81,11 @@ class MariaDbTriggerTest extends TriggerContract {
     }
 
     private static void observed(String url, String sql) throws SQLException {
-        try (Connection connection =
-                        ConcordDataSource.wrap(new MariaDbDataSource(url)).getConnection();
+        MysqlDataSource mysql = new MysqlDataSource();
+        mysql.setUrl(url);
+        try (Connection connection = ConcordDataSource.wrap(
+                                url.startsWith("jdbc:mysql") ? mysql : new MariaDbDataSource(url))
+                        .getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }

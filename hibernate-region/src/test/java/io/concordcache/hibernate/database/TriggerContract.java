@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Shelf;
 import io.concordcache.hibernate.database.ViewEntities.UncachedBook;
@@ -39,7 +40,7 @@ abstract class TriggerContract extends LibraryFixture {
 
     @AfterEach
     void dropTriggers() {
-        sql(cleanup.toArray(String[]::new));
+        DatabaseServer.execute(adminUrl, cleanup.toArray(String[]::new));
         cleanup.clear();
     }
 
