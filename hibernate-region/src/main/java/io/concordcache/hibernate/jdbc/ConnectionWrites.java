@@ -9,6 +9,8 @@ import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.sql.SqlTrait;
+import io.concordcache.hibernate.transaction.EarlyCommits;
+import io.concordcache.hibernate.transaction.SqlEffect;
 import io.concordcache.hibernate.write.WritePlan;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -150,10 +152,22 @@ final class ConnectionWrites implements ConnectionAdvice {
             addEverything();
         }
         if (transaction == null) {
-            var _ = call.run();
+            var _ = withFlushedChanges(call).run();
         } else {
-            transaction().commit(call);
+            transaction().commit(withFlushedChanges(call));
         }
+    }
+
+    /** A commit also commits what Hibernate has flushed on the connection, and has not locked yet. */
+    private DriverCall withFlushedChanges(DriverCall commit) {
+        return () -> {
+            Runnable release = EarlyCommits.lock(target);
+            try {
+                return commit.run();
+            } finally {
+                release.run();
+            }
+        };
     }
 
     @Override
@@ -256,8 +270,13 @@ final class ConnectionWrites implements ConnectionAdvice {
                 if (writes != null && writes.has(SqlTrait.ENDS) && checks.endTransaction()) {
                     addEverything();
                 }
-                Object result =
-                        writes == null ? call.run() : transaction().execute(writes, call, end -> completion = end);
+                Object result = writes == null
+                        ? call.run()
+                        : transaction()
+                                .execute(
+                                        writes,
+                                        commitsFlushes(writes) ? withFlushedChanges(call) : call,
+                                        end -> completion = end);
                 if (author != StatementAuthor.CONCORD) {
                     afterAnswer(writes, isWrite || !(result instanceof ResultSet));
                 }
@@ -267,6 +286,12 @@ final class ConnectionWrites implements ConnectionAdvice {
                     earlier.run();
                 }
             }
+        }
+
+        /** Hibernate's writes to a table without transactions are left out, because each would lock all earlier ones again. */
+        private boolean commitsFlushes(WriteSet writes) {
+            return writes.has(SqlTrait.MAY_COMMIT)
+                    && !(author != null && prepared != null && SqlEffect.isPlainDml(prepared));
         }
 
         /** A write in auto-commit mode has no later commit at which an incomplete plan could be repaired. */

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.event.CommitFlushDetector;
+import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -8,8 +10,10 @@ import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.jdbc.CommitFailures;
+import io.concordcache.raft.jdbc.DriverConnections;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -55,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>any<td>{@link #onJoin} of a stateful session<td>releases a lock that is left over<td>{@code DEFERRED}
  *   <tr><td>{@code DEFERRED}<td>{@link #beforeCompletion}<td>locks everything with one command, makes the conflict
  *       checks, and locks more if one fails<td>{@code COMMITTING}
- *   <tr><td>{@code DEFERRED}<td>a statement that commits, such as DDL<td>holds a {@link RepairLock} while it
+ *   <tr><td>{@code DEFERRED}<td>a statement or JDBC call that commits, such as DDL<td>holds a {@link RepairLock} while it
  *       runs<td>{@code DEFERRED}
  *   <tr><td>{@code DEFERRED}, {@code COMMITTING}<td>{@link #complete}, then {@link #onLeave}<td>see
  *       below<td>{@code PER_CHANGE}
@@ -87,7 +91,7 @@ import org.jspecify.annotations.Nullable;
  * then caches neither value. A load that began before an unlock is refused, so a reader cannot restore the old state.
  * ADR 12 has the argument, and ADR 52 the waits.
  */
-public final class SessionLocks {
+public final class SessionLocks implements EarlyCommits.Writer {
     /** Why the session locks. */
     private enum Purpose {
         /** A refresh or a pessimistic lock, which commits even if the store is unavailable. */
@@ -118,6 +122,9 @@ public final class SessionLocks {
     private final Supplier<SharedTransaction<SessionLocks>> transaction;
     private LockTiming timing;
     private Purpose purpose = Purpose.READ;
+
+    /** Set while a statement commits the deferred changes, which Hibernate and the JDBC observer may both announce. */
+    private boolean isLockedForCommit;
 
     /** Set while {@link #collect} runs. */
     private @Nullable LockRequest collected;
@@ -203,6 +210,7 @@ public final class SessionLocks {
     public void recordWrite() {
         if (purpose == Purpose.READ) {
             connection.get().commits().onWrite();
+            EarlyCommits.add(this);
         }
         purpose = Purpose.WRITE;
         precautions.onWrite();
@@ -653,9 +661,32 @@ public final class SessionLocks {
 
     /** Locks the deferred changes while a statement commits them, and returns what to run after it. */
     Runnable lockForImplicitCommit() {
-        return timing == LockTiming.DEFERRED && purpose == Purpose.WRITE && hasChanged()
-                ? repair().acquire(lock.outbox()::beforeImplicitCommit)
-                : () -> {};
+        if (!defersLocks() || !hasChanged() || isLockedForCommit) {
+            return () -> {};
+        }
+        Runnable release = repair().acquire(lock.outbox()::beforeImplicitCommit);
+        isLockedForCommit = true;
+        return () -> {
+            isLockedForCommit = false;
+            release.run();
+        };
+    }
+
+    @Override
+    public boolean defersLocks() {
+        return timing == LockTiming.DEFERRED && purpose == Purpose.WRITE;
+    }
+
+    /** In JTA, the session may have released its handle of the transaction's connection. */
+    @Override
+    @SuppressWarnings("ReferenceEquality") // one connection
+    public Runnable lockIfOn(Connection other) {
+        boolean mayBeOwn = !isClosed()
+                && (SessionInternals.usesJta(session)
+                        || (ConnectionObserver.isConnected(session)
+                                && DriverConnections.of(ConnectionObserver.connectionOf(session))
+                                        == DriverConnections.of(other)));
+        return mayBeOwn ? lockForImplicitCommit() : () -> {};
     }
 
     private RepairLock repair() {

@@ -10,7 +10,7 @@ import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
 
 /** What a statement may do to the transaction in which it runs. */
-enum SqlEffect {
+public enum SqlEffect {
     NONE,
     /** A procedure call, or an unknown statement. */
     MAY_COMMIT,
@@ -51,7 +51,7 @@ enum SqlEffect {
     }
 
     /** Recognizes most of Hibernate's own statements without reading them. Text without a semicolon is one statement in any reading. */
-    static boolean isPlainDml(String sql) {
+    public static boolean isPlainDml(String sql) {
         return (sql.startsWith("select ")
                         || sql.startsWith("insert ")
                         || sql.startsWith("update ")

@@ -11,10 +11,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The database's transaction differs from Hibernate's, because a table has none or the application has begun it. */
 @Tag("system")
@@ -75,6 +78,42 @@ class UnusualTransactionsTest extends BankFixture {
         }
 
         assertBalance(7);
+    }
+
+    /** A way to commit in the middle of Hibernate's transaction. */
+    enum EarlyCommit {
+        JDBC(session -> session.doWork(Connection::commit)),
+        JDBC_SQL(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("commit");
+            }
+        })),
+        PROCEDURE(session -> session.createStoredProcedureQuery("settle").execute());
+
+        final Consumer<Session> run;
+
+        EarlyCommit(Consumer<Session> run) {
+            this.run = run;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFlushIsVisibleOnceTheApplicationHasCommittedIt(EarlyCommit commit) {
+        String database = createDatabase();
+        DatabaseServer.execute(database, "create procedure settle() commit");
+        open(database, Map.of());
+        warm(node);
+
+        node.inTransaction(session -> {
+            session.find(Account.class, 1L).balance = 7;
+            session.flush();
+            other.inSession(reader -> assertThat(balance(reader, 1)).isEqualTo(100));
+
+            commit.run.accept(session);
+
+            other.inSession(reader -> assertThat(balance(reader, 1)).isEqualTo(7));
+        });
     }
 
     private Connection begin(String sql) throws SQLException {
