@@ -239,6 +239,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return tag.missReason();
         }
         String unknown = inputs.of(role).unknown();
+        if (unknown != null && inputs.of(role).lacksNames()) {
+            context().database().lookForNewObjects();
+        }
         return unknown == null ? MissReason.BYPASSED_VISIBILITY : counters.onUnknownInput(unknown);
     }
 

@@ -106,9 +106,7 @@ class HiddenChangeTest extends FamilyFixture {
     void aRestrictionReadsTheEditedColumnThroughAView(Edit edit) {
         openWithChildren(RestrictedParent.class, ViewedChild.class);
         sql("create view Shown as select id from Child where name = 'a'");
-        await().ignoreException(AssertionError.class)
-                .until(() -> read(RestrictedParent.class, 1L) != null); // finds the new view
-        assertReads(RestrictedParent.class, "[1]");
+        await().untilAsserted(() -> assertReads(RestrictedParent.class, "[1]")); // the view is found in the background
         renameFirst(ViewedChild.class, edit);
         assertReads(RestrictedParent.class, "[]");
     }
