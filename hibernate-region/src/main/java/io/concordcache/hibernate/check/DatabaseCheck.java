@@ -119,13 +119,15 @@ public final class DatabaseCheck implements AutoCloseable {
     /** Must be called before the store is read. Waits briefly if a comparison is due first. */
     public boolean allowsHits() {
         long now = isPolled ? onUse() : 0;
+        // The answer comes first, because that of a new primary demands a clear before it is recorded.
+        boolean hasAnswer = !isPolled || schedule.hasRecentAnswer(now);
         if (!demands.areMet()) {
             if (canProceed()) {
                 demands.awaitBriefly();
             }
-            return demands.areMet() && (!isPolled || schedule.hasRecentAnswer(LeaseClock.nanos()));
+            return (!isPolled || schedule.hasRecentAnswer(LeaseClock.nanos())) && demands.areMet();
         }
-        return !isPolled || schedule.hasRecentAnswer(now);
+        return hasAnswer;
     }
 
     /** Returns the time. */

@@ -143,7 +143,10 @@ public enum FingerprintReader {
     /** Returns {@link Fingerprint#primary}. May roll back the connection's transaction. */
     public @Nullable String primary(Connection connection) throws SQLException {
         List<String> found = new ArrayList<>();
-        query(connection, primarySql, row -> found.add(row.getString(1)));
+        // After a refusal, the driver may have reached another server, which has not been asked yet.
+        for (int attempt = 0; attempt < 2 && found.isEmpty(); attempt++) {
+            query(connection, primarySql, row -> found.add(row.getString(1)));
+        }
         return found.isEmpty() ? null : found.getFirst();
     }
 
@@ -179,7 +182,8 @@ public enum FingerprintReader {
                 }
             }
         } catch (SQLException e) {
-            if (isTransient(e)) {
+            // A driver that fails over reports the other server's refusal of the login as the statement's error.
+            if (isTransient(e) || !connection.isValid(TIMEOUT_SECONDS)) {
                 throw e;
             }
             LOG.debug("The database has refused a part of its fingerprint", e);

@@ -177,7 +177,10 @@ public final class SqlReader {
     }
 
     private void addIfAutoCommit(SqlTokens code, int at) {
-        if (code.isName(at) && (code.name(at).equalsIgnoreCase("autocommit") || code.is(at, "implicit_transactions"))) {
+        if (code.isName(at)
+                && (code.name(at).equalsIgnoreCase("autocommit")
+                        || code.name(at).equalsIgnoreCase("completion_type")
+                        || code.is(at, "implicit_transactions"))) {
             traits.add(SqlTrait.SETS_AUTO_COMMIT);
             traits.add(SqlTrait.MAY_COMMIT);
         }

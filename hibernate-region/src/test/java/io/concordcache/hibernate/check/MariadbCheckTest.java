@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 
 @Tag("system")
@@ -21,6 +22,9 @@ class MariadbCheckTest extends ServerCheckContract {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x")); // for the servers' user
         DatabaseServer primary =
                 closeLater(DatabaseServer.start(database(), Files.createDirectory(directory.resolve("a"))));
+        // The servers have one id, host name and port, so only the second of their start tells them apart.
+        long started = Instant.now().getEpochSecond();
+        eventually().until(() -> Instant.now().getEpochSecond() > started);
         DatabaseServer copy =
                 closeLater(DatabaseServer.start(database(), Files.createDirectory(directory.resolve("b"))));
         String first = primary.createDatabase();
@@ -30,13 +34,15 @@ class MariadbCheckTest extends ServerCheckContract {
         String admin = database().url(addressOf(second).replaceFirst(":.*", ""));
         String user = second.replaceFirst(".*user=(\\w+).*", "$1");
         DatabaseServer.execute(admin, "alter user " + user + " account lock");
-        String both =
-                first.replace("//" + addressOf(first), "sequential://" + addressOf(first) + "," + addressOf(second));
         return new Pair(
-                both + "&retriesAllDown=2",
+                failoverUrl(first, second) + "&retriesAllDown=2",
                 primary,
                 () -> {},
                 () -> DatabaseServer.execute(admin, "alter user " + user + " account unlock"));
+    }
+
+    String failoverUrl(String first, String second) {
+        return first.replace("//" + addressOf(first), "sequential://" + addressOf(first) + "," + addressOf(second));
     }
 
     @Override

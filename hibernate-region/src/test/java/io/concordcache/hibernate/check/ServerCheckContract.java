@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.hibernate.JDBCException;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,7 +194,10 @@ abstract class ServerCheckContract extends RestartContract {
         awaitHits(instance, 101);
 
         servers.primary().close();
-        eventually().atMost(Duration.ofSeconds(4)).untilAsserted(() -> assertThatThrownBy(() -> balances(instance)));
+        long deadline = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+        // The read that fails may wait for the pool.
+        assertThatThrownBy(() -> eventually().until(() -> hits(instance) && System.nanoTime() - deadline > 0))
+                .isInstanceOf(JDBCException.class);
         servers.takeOver().run();
         assertThat(eventually().ignoreExceptions().until(() -> balances(instance), _ -> true))
                 .containsOnly(100);

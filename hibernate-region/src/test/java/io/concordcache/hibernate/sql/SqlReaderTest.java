@@ -59,6 +59,7 @@ class SqlReaderTest {
             MYSQL => replace t values (1) => INSERT t {}; UPDATE t {} {}; DELETE t {}
             MYSQL => set statement a = 1 for update t set a = 1 => opaque MAY_COMMIT
             MYSQL => set @@session.autocommit = 0 => MAY_COMMIT SETS_AUTO_COMMIT
+            MYSQL => set completion_type = 1 => MAY_COMMIT SETS_AUTO_COMMIT
             MYSQL => load data infile 'f' into table t => opaque MAY_COMMIT
             H2 => merge into t (a, id) key (id) values (?, ?) => INSERT t {}; UPDATE t {id=?2} {id=?2}
             H2 => select * from final table (update t set a = ?2 where id = ?1) => UPDATE t [a] {} {}
