@@ -29,6 +29,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.Interceptor;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
 import org.hibernate.StatelessSession;
@@ -37,6 +38,7 @@ import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 import org.hibernate.graph.GraphParser;
+import org.hibernate.type.Type;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -228,6 +230,33 @@ class EntityAgentTest {
                             .as(name)
                             .isZero();
                 }
+            }
+        }
+    }
+
+    /** Hibernate 8 calls it for a stateless session too, before it offers the state to the cache. */
+    private static final class Decorating implements Interceptor {
+        @Override
+        public boolean onLoad(Object entity, Object id, Object[] state, String[] names, Type[] types) {
+            int name = List.of(names).indexOf("name");
+            if (name >= 0) {
+                state[name] += "!";
+            }
+            return name >= 0;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SINGLE_NODE")
+    void anInterceptorSeesEachLoadOnce(Deployment.Layout layout) throws Exception {
+        try (Deployment deployment = new Deployment(layout)) {
+            Map<String, Object> settings = Map.of("hibernate.session_factory.interceptor", new Decorating());
+            Map<String, Object> shared = new LinkedHashMap<>(settings);
+            shared.put("hibernate.connection.url", new Databases().url());
+            List<SessionFactory> nodes = deployment.open(shared, ENTITIES);
+            try (SessionFactory writer = nodes.get(0);
+                    SessionFactory reader = nodes.get(1)) {
+                assertSameAnswers(settings, List.of(writer, reader));
             }
         }
     }

@@ -1,15 +1,13 @@
 package io.concordcache.hibernate.compat;
 
-import io.concordcache.hibernate.compat.reflect.HibernateVersion;
+import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Members;
 import java.lang.reflect.Field;
-import java.lang.reflect.Member;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.metamodel.mapping.EmbeddableValuedModelPart;
 import org.hibernate.metamodel.mapping.ManagedMappingType;
@@ -28,9 +26,8 @@ public final class CacheRestrictions {
 
     /** Returns whether a value is a to-one association with its own {@code @SQLRestriction}, which only Hibernate 8 applies. */
     public static boolean restrictsTarget(Value value) {
-        return HibernateVersion.isAtLeast(8, 0)
-                && value instanceof ToOne
-                && Members.get(Members.require(ToOne.class, "getSqlRestriction/0"), value) instanceof String sql
+        return Coupling.REFERENCE_RESTRICTION.isMemberOf(value)
+                && Coupling.REFERENCE_RESTRICTION.getOrNull(value) instanceof String sql
                 && !sql.isBlank();
     }
 
@@ -38,12 +35,11 @@ public final class CacheRestrictions {
     public static void narrow(SessionFactoryImplementor factory) {
         Set<String> kept = new TreeSet<>();
         factory.getMappingMetamodel().forEachEntityDescriptor(entity -> {
-            if (HibernateVersion.isAtLeast(8, 0) && entity.canReadFromCache()) {
+            if (Coupling.CACHE_RESTRICTIONS.isMemberOf(entity) && entity.canReadFromCache()) {
                 if (refersToFilter(entity)) {
                     kept.add(entity.getEntityName());
                 } else {
-                    Members.find(entity.getClass(), "cacheRestrictions")
-                            .ifPresent(field -> Members.set(field, entity, none(field)));
+                    Members.set(Coupling.CACHE_RESTRICTIONS.member(), entity, none());
                 }
             }
         });
@@ -54,8 +50,8 @@ public final class CacheRestrictions {
         }
     }
 
-    private static Object none(Member field) {
-        Class<?> type = ((Field) field).getType();
+    private static Object none() {
+        Class<?> type = ((Field) Coupling.CACHE_RESTRICTIONS.member()).getType();
         try {
             return type.getField("NONE").get(null);
         } catch (ReflectiveOperationException _) {
@@ -68,9 +64,6 @@ public final class CacheRestrictions {
                 .mapToObj(type::getAttributeMapping)
                 .anyMatch(each -> each instanceof EmbeddableValuedModelPart embedded
                         ? refersToFilter(embedded.getEmbeddableTypeDescriptor())
-                        : each instanceof ToOneAttributeMapping
-                                && Boolean.TRUE.equals(Members.get(
-                                        Members.require(ToOneAttributeMapping.class, "hasFilterForLoadByKey/0"),
-                                        each)));
+                        : each instanceof ToOneAttributeMapping && (Boolean) Coupling.REFERENCE_HAS_FILTER.get(each));
     }
 }

@@ -32,7 +32,7 @@ abstract class IsolationContract extends BankFixture {
             "a read of another table",
             session -> session.find(Address.class, 1L),
             "a locking read",
-            session -> session.find(Address.class, 1L, LockModeType.PESSIMISTIC_WRITE),
+            session -> session.find(Address.class, 1L, LockModeType.PESSIMISTIC_WRITE, Map.of()),
             "a write",
             session -> session.createMutationQuery("update Address set city = 'Oslo'")
                     .executeUpdate());

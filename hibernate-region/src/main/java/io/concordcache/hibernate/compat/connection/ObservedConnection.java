@@ -1,13 +1,9 @@
 package io.concordcache.hibernate.compat.connection;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
-import io.concordcache.hibernate.compat.reflect.Members;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
-import java.lang.reflect.Member;
 import java.sql.Connection;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.resource.jdbc.ResourceRegistry;
@@ -18,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports each request for a session's JDBC connection. Not a dynamic proxy, because each session has one. Confined to the session's thread. */
 public final class ObservedConnection implements LogicalConnectionImplementor {
-    private static final Optional<Member> RELEASE_MODE =
-            Members.find(LogicalConnectionImplementor.class, "resolvedConnectionReleaseMode/0");
-
     final LogicalConnectionImplementor target;
     final ConnectionUserFinder users;
     private final BiConsumer<Connection, ConnectionUser> listener;
@@ -93,8 +86,7 @@ public final class ObservedConnection implements LogicalConnectionImplementor {
     /** Hibernate 8 asks this instead of the handling mode. Outside a transaction, the answer makes it release the connection. */
     public ConnectionReleaseMode resolvedConnectionReleaseMode() {
         correctLastUser();
-        ConnectionReleaseMode mode =
-                (ConnectionReleaseMode) Objects.requireNonNull(Members.get(RELEASE_MODE.orElseThrow(), target));
+        ConnectionReleaseMode mode = (ConnectionReleaseMode) Coupling.RELEASE_MODE.get(target);
         users.onModeQuery(mode);
         return mode;
     }

@@ -100,6 +100,7 @@ public enum Coupling {
             Need.ALWAYS, "resource.transaction.spi.TransactionCoordinatorBuilder#buildTransactionCoordinator/2"),
     LOGICAL_CONNECTION(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#logicalConnection"),
     MARK_ROLLBACK_ONLY(Need.FROM_7_4, "resource.jdbc.spi.LogicalConnectionImplementor#markRollbackOnly/0"),
+    RELEASE_MODE(Need.FROM_8, "resource.jdbc.spi.LogicalConnectionImplementor#resolvedConnectionReleaseMode/0"),
     STATEMENT_INSPECTOR(Need.ALWAYS, "internal.JdbcSessionContextImpl#statementInspector"),
     EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
     UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),
@@ -205,6 +206,9 @@ public enum Coupling {
     GROUP_LISTENERS(Need.ALWAYS, "event.service.spi.EventListenerGroup#listeners/0"),
 
     PERSIST(Need.ALWAYS, "event.spi.PersistEventListener#onPersist/1"),
+    CACHE_RESTRICTIONS(Need.FROM_8, "persister.entity.AbstractEntityPersister#cacheRestrictions"),
+    REFERENCE_RESTRICTION(Need.FROM_8, "mapping.ToOne#getSqlRestriction/0"),
+    REFERENCE_HAS_FILTER(Need.FROM_8, "metamodel.mapping.internal.ToOneAttributeMapping#hasFilterForLoadByKey/0"),
     COLLECTION_READ_ONLY(Need.FROM_7_4, "engine.spi.CollectionEntry#setReadOnly/2"),
     TEMPORAL_IDENTIFIER(Need.FROM_7_4, "engine.spi.LoadQueryInfluencers#getTemporalIdentifier/0"),
     AUXILIARY_COLUMN(Need.FROM_7_4, "mapping.RootClass#getAuxiliaryColumn/1"),
