@@ -76,11 +76,11 @@ abstract class ApplicationCodeContract extends ConversionFixture {
                 () -> assertCached(all),
                 () -> read(
                         first,
-                        session -> session.createQuery(
+                        session -> session.createSelectionQuery(
                                         "from Card c left join fetch c.main order by c.id desc", Card.class)
                                 .list()),
                 () -> read(first, session -> {
-                    try (Stream<Card> cards = session.createQuery("from Card order by id", Card.class)
+                    try (Stream<Card> cards = session.createSelectionQuery("from Card order by id", Card.class)
                             .getResultStream()) {
                         return cards.toList();
                     }
@@ -134,7 +134,7 @@ abstract class ApplicationCodeContract extends ConversionFixture {
         evictAll();
         read(
                 first,
-                session -> session.createQuery("from Wallet w join fetch w.pans", Wallet.class)
+                session -> session.createSelectionQuery("from Wallet w join fetch w.pans", Wallet.class)
                         .list());
         Caller.CLERK.run(() -> assertHit(collectionsOf(2).get(1)));
     }
@@ -161,8 +161,9 @@ abstract class ApplicationCodeContract extends ConversionFixture {
     @Test
     void aCachedQueryGivesEachCallerItsOwnView() {
         openWithRows(Map.of());
-        Function<String, Function<Session, ?>> query = hql -> session ->
-                session.createQuery(hql, Object.class).setCacheable(true).list();
+        Function<String, Function<Session, ?>> query = hql -> session -> session.createSelectionQuery(hql, Object.class)
+                .setCacheable(true)
+                .list();
         for (Caller caller : Caller.values()) {
             caller.run(() -> {
                 assertRight(query.apply("from Card order by id"));
@@ -209,7 +210,7 @@ abstract class ApplicationCodeContract extends ConversionFixture {
     @Test
     void theCheckBeforeWritingBackComparesColumns() {
         openWithRows(Map.of());
-        Function<Session, Account> fromResult = session -> session.createQuery("from Account", Account.class)
+        Function<Session, Account> fromResult = session -> session.createSelectionQuery("from Account", Account.class)
                 .setCacheable(true)
                 .getSingleResult();
         assertCached(CARD);
