@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.VerifiedHits;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.conversion.Cards.Account;
 import io.concordcache.hibernate.conversion.Cards.Card;
 import io.concordcache.hibernate.conversion.Cards.Folder;
@@ -87,8 +88,10 @@ abstract class ApplicationCodeContract extends ConversionFixture {
                 }),
                 () -> first.inStatelessSession(
                         session -> Stream.of(2L, 3L).forEach(id -> Stateless.get(session, Card.class, id))));
+        // A stateless session of Hibernate 6.6 does not use the cache.
+        List<Runnable> filling = HibernateVersion.isAtLeast(7, 0) ? loads : loads.subList(0, loads.size() - 1);
         for (Caller loader : Caller.values()) {
-            for (Runnable load : loads) {
+            for (Runnable load : filling) {
                 evictAll();
                 loader.run(load);
                 Stream.of(Caller.values()).forEach(reader -> reader.run(() -> assertHit(all)));

@@ -46,6 +46,7 @@ import org.hibernate.usertype.CompositeUserType;
 import org.hibernate.usertype.UserType;
 
 /** Entities whose values depend on the {@link Caller}. The types have the methods of each Hibernate version. */
+@SuppressWarnings({"removal", "deprecation", "MissingOverride"})
 final class Cards {
     static final Class<?>[] ALL = {Card.class, Wallet.class, Account.class, Scan.class, Note.class, Folder.class};
 
@@ -142,6 +143,11 @@ final class Cards {
         }
 
         @Override
+        public Serializable disassemble(String value) {
+            return value;
+        }
+
+        @Override
         public String assemble(Serializable state, Object owner) {
             return (String) state;
         }
@@ -177,7 +183,7 @@ final class Cards {
             return new Iban(values.getValue(0, String.class), Caller.view(values.getValue(1, String.class)));
         }
 
-        public Iban instantiate(ValueAccess values, SessionFactoryImplementor factory) {
+        public Object instantiate(ValueAccess values, SessionFactoryImplementor factory) {
             return instantiate(values);
         }
 

@@ -32,9 +32,10 @@ public final class ListenerObserver {
     private static final ClassValue<Boolean> INTERCEPTS_LOADS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> interceptor) {
-            return Stream.of(interceptor.getMethods())
-                    .anyMatch(each -> each.getName().equals("onLoad")
-                            && !HIBERNATES_INTERCEPTORS.contains(each.getDeclaringClass()));
+            return interceptor != EmptyInterceptor.class
+                    && Stream.of(interceptor.getMethods())
+                            .anyMatch(each -> each.getName().equals("onLoad")
+                                    && !HIBERNATES_INTERCEPTORS.contains(each.getDeclaringClass()));
         }
     };
 
