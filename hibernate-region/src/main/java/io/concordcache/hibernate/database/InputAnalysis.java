@@ -64,8 +64,10 @@ public final class InputAnalysis {
         syntax = SqlSyntax.of(factory.getJdbcServices().getDialect());
         Map<Role, Set<String>> hidden = new HashMap<>();
         mapping.sources().forEach((role, sources) -> {
-            hidden.put(role, hiddenTablesOf(sources));
             InputWalk walk = new InputWalk(sources.all(), database);
+            Set<String> tables = hiddenTablesOf(sources);
+            tables.addAll(walk.ofPolicies());
+            hidden.put(role, tables);
             Set<String> names = new HashSet<>(walk.sources());
             names.addAll(sources.declared());
             roles.put(role, new Inputs(walk.unknown(), walk.lacksNames(), names, List.of()));
@@ -73,7 +75,7 @@ public final class InputAnalysis {
         views = new ViewGraph(mapping, schema.views(), hidden);
     }
 
-    /** Returns the tables that the fragments of a role read although the mapping does not show it. */
+    /** Returns a new set of the tables that the fragments of a role read although the mapping does not show it. */
     private Set<String> hiddenTablesOf(RoleSources.Result sources) {
         InputWalk walk = new InputWalk(sources.fragments(), database);
         Set<String> tables = new HashSet<>(walk.indirect());

@@ -16,12 +16,14 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** All that a text reads, through views, synonyms, functions and partitions. Does no I/O. */
+/** All that a text reads, through views, synonyms, functions, operators, policies and partitions. Does no I/O. */
 final class InputWalk {
     /** The tables of one row, and MariaDB's sequences of numbers. */
     private static final Pattern CONSTANT = Pattern.compile("dual|sysdummy1|seq_\\d+_to_\\d+(?:_step_\\d+)?");
 
     private static final List<String> BUILT_IN_SCHEMAS = List.of("", "pg_catalog");
+
+    private static final Set<String> TENANT_FUNCTIONS = Set.of("current_setting", "pg_has_role");
 
     /**
      * What is known of the database.
@@ -43,7 +45,9 @@ final class InputWalk {
         STATEMENT,
         VIEW,
         /** In a function, which runs with the rights of its caller. */
-        FUNCTION
+        FUNCTION,
+        /** In or below a row-level security policy, where the user and the settings stand for the tenant, which is part of each key. */
+        POLICY
     }
 
     /**
@@ -56,19 +60,25 @@ final class InputWalk {
             SqlInputs inputs,
             Place place,
             @Nullable String home,
-            @Nullable Set<String> declared) {}
+            @Nullable Set<String> declared) {
+        Place inner(Place usual) {
+            return place == Place.POLICY ? place : usual;
+        }
+    }
 
     private final Database database;
     private final Set<Step> seen = new HashSet<>();
     private final Deque<Step> steps = new ArrayDeque<>();
     private final Set<String> tables = new HashSet<>();
     private final Set<String> indirect = new HashSet<>();
+    private final Set<String> ofPolicies = new HashSet<>();
     private final Set<String> sources = new HashSet<>();
     private final Set<ReadCatalog.Relation> relations = new HashSet<>();
     private final Set<ReadCatalog.Relation> relatives = new HashSet<>();
     private @Nullable String unknown;
     private boolean combinesRows;
     private boolean lacksNames;
+    private boolean namesView;
 
     InputWalk(SqlInputs inputs, Database database) {
         this.database = database;
@@ -86,6 +96,11 @@ final class InputWalk {
     /** Returns the names of the tables and views that it reaches without naming them. */
     Set<String> indirect() {
         return indirect;
+    }
+
+    /** Returns the names of the tables that decide which rows a tenant sees. */
+    Set<String> ofPolicies() {
+        return ofPolicies;
     }
 
     /** Returns the {@linkplain SqlNames#qualified qualified names} of the relations that it reads with the session's rights. */
@@ -119,9 +134,7 @@ final class InputWalk {
     View asView() {
         Set<String> behind = new HashSet<>(indirect);
         relatives.forEach(table -> behind.add(table.name()));
-        return relations.stream().anyMatch(ReadCatalog.Relation::isView)
-                ? new View(behind, combinesRows || tables.size() > 1)
-                : null;
+        return namesView ? new View(behind, combinesRows || tables.size() > 1) : null;
     }
 
     private void push(Step step) {
@@ -136,15 +149,17 @@ final class InputWalk {
     }
 
     private void follow(Step step) {
-        if (step.inputs.unknown() != null) {
-            addUnknown(step.inputs.unknown());
+        if (step.inputs.unknown() instanceof String input
+                && !(step.place == Place.POLICY && SqlInputs.IDENTITIES.contains(input))) {
+            addUnknown(input);
         }
-        combinesRows |= step.inputs.relations().size() > (step.place == Place.FUNCTION ? 0 : 1);
+        combinesRows |=
+                step.inputs.relations().size() > (step.place == Place.FUNCTION || step.place == Place.POLICY ? 0 : 1);
         step.inputs.relations().forEach(name -> followName(name, step));
         step.inputs.shadowed().stream()
                 .filter(name -> !find(name, step).isEmpty())
                 .forEach(name -> followName(name, step));
-        step.inputs.functions().forEach(this::followCall);
+        step.inputs.functions().forEach(call -> followCall(call, step));
     }
 
     private List<ReadCatalog.Relation> find(Name name, Step step) {
@@ -156,7 +171,7 @@ final class InputWalk {
         if (found.isEmpty() && CONSTANT.matcher(name.name()).matches()) {
             return;
         }
-        if (step.place != Place.VIEW) {
+        if (step.place == Place.STATEMENT || step.place == Place.FUNCTION) {
             sources.add(name.qualified());
         }
         if (step.place != Place.STATEMENT) {
@@ -172,13 +187,21 @@ final class InputWalk {
         }
         for (ReadCatalog.Relation relation : found) {
             relations.add(relation);
+            namesView |= relation.isView() && step.place == Place.STATEMENT;
+            // Without tenants, nothing is cached from a table whose policies apply.
+            if (database.hasTenants && relation.policies() instanceof SqlInputs policies) {
+                push(new Step(policies, Place.POLICY, relation.schema(), null));
+            }
             SqlInputs definition = relation.definition();
             if (definition != null) {
-                push(new Step(definition, Place.VIEW, relation.schema(), declared));
+                push(new Step(definition, step.inner(Place.VIEW), relation.schema(), declared));
             } else if (!relation.isView()) {
                 tables.add(relation.name());
-                addRelatives(relation, ReadCatalog.Relation::parents);
-                addRelatives(relation, ReadCatalog.Relation::children);
+                if (step.place == Place.POLICY) {
+                    ofPolicies.add(relation.name());
+                }
+                addRelatives(relation, ReadCatalog.Relation::parents, step);
+                addRelatives(relation, ReadCatalog.Relation::children, step);
             } else {
                 addHidden(declared, "the view " + name.qualified() + ", whose definition is hidden");
             }
@@ -194,31 +217,48 @@ final class InputWalk {
         }
     }
 
-    private void addRelatives(ReadCatalog.Relation table, Function<ReadCatalog.Relation, Set<Name>> direction) {
+    private void addRelatives(
+            ReadCatalog.Relation table, Function<ReadCatalog.Relation, Set<Name>> direction, Step step) {
         for (Name name : direction.apply(table)) {
             for (ReadCatalog.Relation relative : database.catalog.find(name, null)) {
                 relatives.add(relative);
-                addRelatives(relative, direction);
+                if (step.place == Place.POLICY) {
+                    ofPolicies.add(relative.name());
+                }
+                addRelatives(relative, direction, step);
             }
         }
     }
 
     /** The application may overload a built-in name, so both count. */
-    private void followCall(Call call) {
+    private void followCall(Call call, Step step) {
         Name name = call.function();
+        if (call.isOperator()) {
+            database.catalog.functions().forEach((operator, found) -> {
+                if (name.name().contains(operator)) {
+                    followBodies(operator, found, step);
+                }
+            });
+            return;
+        }
         Set<ReadCatalog.Function> found = database.catalog.functions().getOrDefault(name.name(), Set.of());
         boolean isBuiltIn = BUILT_IN_SCHEMAS.contains(SqlNames.normalize(name.schema()));
         boolean isImpureBuiltIn = isBuiltIn && BuiltInNames.contains(name.name());
-        if (!(isBuiltIn && BuiltInNames.isPure(name.name(), call.hasArguments()))
+        boolean isTenant = step.place == Place.POLICY && TENANT_FUNCTIONS.contains(name.name());
+        if (!(isBuiltIn && (isTenant || BuiltInNames.isPure(name.name(), call.hasArguments())))
                 && (found.isEmpty() || isImpureBuiltIn)) {
             addUnknown("the function " + name.name() + ", which may read more than its arguments");
         }
+        followBodies(name.name(), found, step);
+    }
+
+    private void followBodies(String name, Set<ReadCatalog.Function> found, Step step) {
         for (ReadCatalog.Function function : found) {
             SqlInputs body = function.body();
             if (body == null) {
-                addUnknown("the function " + name.name() + ", whose source cannot be read");
+                addUnknown("the function " + name + ", whose source cannot be read");
             } else {
-                push(new Step(body, Place.FUNCTION, function.home(), null));
+                push(new Step(body, step.inner(Place.FUNCTION), function.home(), null));
             }
         }
     }

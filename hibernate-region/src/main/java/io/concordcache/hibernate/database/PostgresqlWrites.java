@@ -14,13 +14,13 @@ final class PostgresqlWrites {
      * get a source with the same effect. An update that moves a row to another partition deletes and inserts it. The bits of {@code tgtype} are 1 for each
      * row, 2 before, 4 insert, 8 delete, 16 update, 32 truncate and 64 instead of.
      *
-     * <p>The inputs of a view come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
-     * A table counts as often as the view names it, but not its entry for permissions.
+     * <p>The inputs of a view or policy come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
+     * A table counts as often as the view names it, but not its entry for permissions. The operations 0 to 8 of a {@code SQLVALUEFUNCTION} read the clock.
      * The extension function {@code unaccent} is declared stable only because it reads a dictionary.
      */
     private static final String OBJECTS = """
             with relation as (
-              select c.oid, n.nspname::text, c.relname::text, c.relkind, c.relispartition
+              select c.oid, n.nspname::text, c.relname::text, c.relkind, c.relispartition, c.relrowsecurity
               from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
               where c.relkind in ('r', 'p', 'v', 'm', 'f') and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')),
             routine as (
@@ -32,10 +32,12 @@ final class PostgresqlWrites {
                 when l.lanname in ('sql', 'plpgsql') then p.prosrc end) b(body)
               where p.pronamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace) and p.proname <> 'concord_record_change'),
             tree as (
-              select v.oid, v.nspname, v.relname, r.ev_action::text as nodes
-              from pg_catalog.pg_rewrite r join relation v on v.oid = r.ev_class and v.relkind = 'v' and r.ev_type = '1'),
+              select v.oid, v.nspname, v.relname, ''::text as prefix, r.ev_action::text as nodes
+              from pg_catalog.pg_rewrite r join relation v on v.oid = r.ev_class and v.relkind = 'v' and r.ev_type = '1'
+              union all select t.oid, t.nspname, t.relname, 'policy ', p.polqual::text
+              from pg_catalog.pg_policy p join relation t on t.oid = p.polrelid and t.relrowsecurity and p.polcmd in ('r', '*')),
             named as (
-              select oid, nspname, relname, m[1] as field, m[2]::oid as id
+              select oid, nspname, relname, prefix, m[1] as field, m[2]::oid as id
               from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
             select 'relation', nspname, relname, null::text, null::text from relation
             union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
@@ -69,12 +71,16 @@ final class PostgresqlWrites {
                 case when provolatile = 'i' or proname = 'unaccent' then '' else body end
                   || coalesce(E'\\n; select ' || pg_get_expr(proargdefaults, 0), '')
               from routine where prorettype <> 'pg_catalog.trigger'::regtype
+            union all select 'function', '', o.oprname, null, format('select %s.%I()', p.pronamespace::regnamespace, p.proname)
+              from pg_catalog.pg_operator o join pg_catalog.pg_proc p on p.oid = o.oprcode and p.provolatile <> 'i'
+              where o.oprnamespace <> 'pg_catalog'::regnamespace
             union all select 'view', nspname, relname,
-                case when nodes ~ '[{](SQLVALUEFUNCTION|TABLESAMPLECLAUSE|ROWMARKCLAUSE) ' then 'volatile' end, null from tree
-            union all select 'source', v.nspname, v.relname, n.nspname, c.relname
+                case when nodes ~ '[{](SQLVALUEFUNCTION|TABLESAMPLECLAUSE|ROWMARKCLAUSE) ' then 'volatile' end, null from tree where prefix = ''
+            union all select 'policy clock', nspname, relname, null, null from tree where prefix <> '' and nodes ~ '[{]SQLVALUEFUNCTION :op [0-8] '
+            union all select v.prefix || 'source', v.nspname, v.relname, n.nspname, c.relname
               from named v join pg_catalog.pg_class c on v.field = 'relid' and c.oid = v.id and c.oid <> v.oid
               join pg_catalog.pg_namespace n on n.oid = c.relnamespace
-            union all select distinct 'call'::text, v.nspname, v.relname, n.nspname, p.proname
+            union all select distinct v.prefix || 'call', v.nspname, v.relname, n.nspname, p.proname
               from named v join pg_catalog.pg_proc p on v.field <> 'relid' and p.oid = v.id and p.provolatile <> 'i'
               join pg_catalog.pg_namespace n on n.oid = p.pronamespace and (v.field = 'funcid' or n.nspname <> 'pg_catalog')
             union all select 'parent', a.nspname, a.relname, b.nspname, b.relname
@@ -120,6 +126,19 @@ final class PostgresqlWrites {
                 case "call" ->
                     found.addInputs(
                             table, SqlInputs.ofCall(other(row, mappedName).reference()));
+                case "policy clock" ->
+                    found.reads()
+                            .addPolicy(table, SqlInputs.ofUnknown("a policy of " + name + ", which reads the clock"));
+                case "policy source" ->
+                    found.reads()
+                            .addPolicy(
+                                    table,
+                                    SqlInputs.ofRelation(other(row, mappedName).reference()));
+                case "policy call" ->
+                    found.reads()
+                            .addPolicy(
+                                    table,
+                                    SqlInputs.ofCall(other(row, mappedName).reference()));
                 default -> found.addChild(other(row, mappedName), table);
             }
         });

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What the database reads for each relation and function, mapped or not. Immutable.
  *
  * @param relations by {@linkplain SqlNames normalized} name
- * @param functions all with each normalized name
+ * @param functions all with each normalized name, and the operators that are neither built in nor immutable
  * @param path the normalized schemas in which the pool's connections look for an unqualified name, in order
  */
 public record ReadCatalog(
@@ -23,9 +23,15 @@ public record ReadCatalog(
      *
      * @param stored its name as the database stores it
      * @param definition what it reads; null for a table, a materialized view, and a view whose definition is hidden
+     * @param policies what its row-level security reads; null if it has none
      */
     record Relation(
-            TableName stored, boolean isView, @Nullable SqlInputs definition, Set<Name> parents, Set<Name> children) {
+            TableName stored,
+            boolean isView,
+            @Nullable SqlInputs definition,
+            @Nullable SqlInputs policies,
+            Set<Name> parents,
+            Set<Name> children) {
         String schema() {
             return SqlNames.normalize(stored.qualifier());
         }

@@ -21,6 +21,7 @@ final class ReadCatalogBuilder {
     private final Set<TableName> relations = new HashSet<>();
     private final Set<TableName> views = new HashSet<>();
     private final Map<TableName, SqlInputs> definitions = new HashMap<>();
+    private final Map<TableName, SqlInputs> policies = new HashMap<>();
     private final Map<TableName, Set<SqlInputs.Name>> parents = new HashMap<>();
     private final Map<TableName, Set<SqlInputs.Name>> children = new HashMap<>();
     private final Map<String, Set<ReadCatalog.Function>> functions = new HashMap<>();
@@ -44,6 +45,10 @@ final class ReadCatalogBuilder {
         if (inputs != null) {
             definitions.merge(view, inputs, SqlInputs::plus);
         }
+    }
+
+    void addPolicy(TableName table, SqlInputs inputs) {
+        policies.merge(table, inputs, SqlInputs::plus);
     }
 
     void addChild(TableName parent, TableName child) {
@@ -87,6 +92,7 @@ final class ReadCatalogBuilder {
                                 name,
                                 views.contains(name),
                                 definitions.get(name),
+                                policies.get(name),
                                 parents.getOrDefault(name, Set.of()),
                                 children.getOrDefault(name, Set.of())))
                         .collect(Collectors.groupingBy(ReadCatalog.Relation::name, Collectors.toSet())),

@@ -91,7 +91,7 @@ final class SchemaReader {
         return catalog.writes(namespaces);
     }
 
-    /** Returns the mapped views. Also finds the schemas of all tables behind them and behind the mapping's fragments, and the cascades into those. */
+    /** Returns the mapped views. Also finds the schemas of all tables behind them, behind policies and behind the mapping's fragments, and the cascades into those. */
     private Map<String, View> followInputs(WriteCatalogBuilder found, Set<String> unknown) throws SQLException {
         InputWalk.Database reads = new InputWalk.Database(found.reads().build(), mapping, unknown, hasTenants);
         Map<String, View> views = new HashMap<>();
@@ -100,6 +100,8 @@ final class SchemaReader {
             InputWalk walk = new InputWalk(SqlInputs.ofRelation(SqlInputs.Name.of(mapped.render())), reads);
             if (walk.asView() instanceof View view) {
                 views.put(SqlNames.qualified(mapped.render()), view);
+                walks.add(walk);
+            } else if (!walk.ofPolicies().isEmpty()) {
                 walks.add(walk);
             }
         }

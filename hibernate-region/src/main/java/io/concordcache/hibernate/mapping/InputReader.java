@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@linkplain SqlInputs inputs} that a text names, in linear time. It may find too many, but not too few. An instance reads one text. */
@@ -22,7 +24,7 @@ public final class InputReader {
     private static final List<String> SESSION_VALUES = List.of(
             ("current_date current_time current_timestamp localtime localtimestamp sysdate systimestamp utc_date utc_time utc_timestamp"
                             + " current_user session_user system_user current_role current_schema current_catalog current_path"
-                            + " sessiontimezone tablesample")
+                            + " sessiontimezone tablesample sql_calc_found_rows")
                     .split(" "));
 
     /** What follows {@code current} in Derby and Db2. */
@@ -30,7 +32,8 @@ public final class InputReader {
             List.of("date", "time", "timestamp", "timezone", "schema", "sqlid", "user", "isolation", "path", "server");
 
     /** PostgreSQL and SQLite convert these strings to times. */
-    private static final Set<String> RELATIVE_TIMES = Set.of("now", "today", "tomorrow", "yesterday");
+    private static final Pattern RELATIVE_TIME =
+            Pattern.compile("now|(?:\\d[\\d:.]*+\\s++)?(?:today|tomorrow|yesterday)(?:[\\s,]++(?:\\d.*|allballs))?");
 
     private static final List<String> LOCKS = List.of("update", "share", "no", "key");
 
@@ -83,7 +86,15 @@ public final class InputReader {
     private void add(SqlTokens code) {
         Set<String> defined = SqlSources.commonTables(code);
         Set<Integer> startsOfRelations = new HashSet<>();
-        for (int start : SqlSources.startsOfSources(code)) {
+        List<Integer> starts = new ArrayList<>(SqlSources.startsOfSources(code));
+        if (syntax == SqlSyntax.SQLITE) { // where a table can follow IN
+            IntStream.range(1, code.size())
+                    .filter(i -> code.is(i - 1, "in") && code.isName(i))
+                    .forEach(starts::add);
+        } else if (syntax == SqlSyntax.POSTGRESQL) {
+            addOperators(code);
+        }
+        for (int start : starts) {
             int end = code.endOfName(start);
             if (!code.is(end, '(')) {
                 startsOfRelations.add(start);
@@ -99,9 +110,21 @@ public final class InputReader {
             }
             String input = startsOfRelations.contains(i) ? null : sessionInput(code, i);
             if (input != null) {
-                unknown = input;
+                unknown = unknown != null && SqlInputs.IDENTITIES.contains(input) ? unknown : input;
             } else if (end > i && code.is(end, '(') && (startsOfExpressions.contains(i) || !isDeclaration(code, i))) {
                 functions.add(new Call(nameOf(code, i, end), !code.is(end + 1, ')')));
+            }
+        }
+    }
+
+    private void addOperators(SqlTokens code) {
+        StringBuilder run = new StringBuilder();
+        for (int i = 0; i <= code.size(); i++) {
+            if (code.is(i, SqlTokens.Kind.SYMBOL) && SqlInputs.OPERATOR_SYMBOLS.contains(code.text(i))) {
+                run.append(code.text(i));
+            } else if (!run.isEmpty()) {
+                functions.add(new Call(new Name("", run.toString()), true));
+                run.setLength(0);
             }
         }
     }
@@ -125,7 +148,7 @@ public final class InputReader {
         if (code.is(at, SqlTokens.Kind.STRING)) {
             String content = code.content(at).strip().toLowerCase(Locale.ROOT);
             boolean isConverted = syntax != SqlSyntax.MYSQL && syntax != SqlSyntax.H2;
-            return isConverted && RELATIVE_TIMES.contains(content) ? "the time '" + content + "'" : null;
+            return isConverted && RELATIVE_TIME.matcher(content).matches() ? "the time '" + content + "'" : null;
         }
         int end = code.endOfName(at);
         if (end > at + 1) {

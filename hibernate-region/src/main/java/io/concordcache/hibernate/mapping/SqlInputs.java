@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param relations the tables and views, as often as it names them
  * @param shadowed the names that it defines itself, which may also stand for relations
- * @param functions the names that it calls, including keywords and built-in functions
+ * @param functions the names that it calls, including keywords, built-in functions and PostgreSQL's operators
  * @param unknown describes an input that is no relation, such as the clock; null if there is none
  */
 public record SqlInputs(
@@ -22,6 +22,12 @@ public record SqlInputs(
         @Nullable String unknown) {
     private static final Set<String> SYSTEM_SCHEMAS =
             Set.of("information_schema", "pg_catalog", "performance_schema", "sys");
+
+    /** The unknown inputs that tell who the session's user is. */
+    public static final Set<String> IDENTITIES = Set.of("current_role", "current_user", "session_user", "user");
+
+    /** The characters of PostgreSQL's operators. */
+    static final String OPERATOR_SYMBOLS = "+-*/<>=~!@#%^&|`?";
 
     public static final SqlInputs NONE = new SqlInputs(List.of(), Set.of(), Set.of(), null);
 
@@ -53,7 +59,12 @@ public record SqlInputs(
     }
 
     /** A use of a function. */
-    public record Call(Name function, boolean hasArguments) {}
+    public record Call(Name function, boolean hasArguments) {
+        /** Returns whether its name is a run of symbols, which may consist of several operators. */
+        public boolean isOperator() {
+            return function.name().chars().allMatch(each -> OPERATOR_SYMBOLS.indexOf(each) >= 0);
+        }
+    }
 
     public static SqlInputs ofRelation(Name relation) {
         return new SqlInputs(List.of(relation), Set.of(), Set.of(), null);

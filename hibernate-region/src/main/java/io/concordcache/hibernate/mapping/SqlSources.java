@@ -14,10 +14,14 @@ public final class SqlSources {
     /** Stands for the sources of an unreadable text, which may be any. */
     public static final String ANY = "*";
 
-    private static final List<String> BEFORE_SOURCE = List.of("from", "join", "straight_join", "apply", "table");
+    private static final List<String> BEFORE_SOURCE = List.of("from", "join", "straight_join", "table");
     private static final List<String> CALLS_WITH_FROM = List.of("extract", "trim", "substring", "substr", "overlay");
     private static final List<String> OTHER_CLAUSES = List.of("select", "where", "group", "order");
     private static final List<String> MODIFIERS = List.of("only", "lateral");
+    private static final List<String> BEFORE_APPLY = List.of("cross", "outer");
+
+    /** What follows {@code for} in MySQL's index hints, and then begins no clause. */
+    private static final List<String> INDEX_USES = List.of("join", "order", "group");
 
     /** A catalog, a schema and a name, with their dots. */
     private static final int MAX_NAME_TOKENS = 5;
@@ -83,7 +87,9 @@ public final class SqlSources {
                 expectsSource = false;
             } else if (tokens.is(i, ',')) {
                 expectsSource = isInFrom[depth];
-            } else if (tokens.isAny(i, BEFORE_SOURCE)) {
+            } else if (tokens.is(i - 1, "for") && tokens.isAny(i, INDEX_USES)) {
+                expectsSource = false;
+            } else if (tokens.isAny(i, BEFORE_SOURCE) || (tokens.is(i, "apply") && tokens.isAny(i - 1, BEFORE_APPLY))) {
                 boolean isOperator = isInCall[depth] || tokens.is(i - 1, "distinct");
                 if (!isOperator && (!tokens.is(i, "straight_join") || isInFrom[depth])) {
                     isInFrom[depth] = true;
@@ -91,7 +97,7 @@ public final class SqlSources {
                 }
             } else if (tokens.is(i, "with") || tokens.is(i, "values")) {
                 // After a source, WITH begins a hint or WITH ORDINALITY.
-                isInFrom[depth] &= !expectsSource;
+                isInFrom[depth] &= !(expectsSource && tokens.is(i - 1, '('));
                 expectsSource = false;
             } else if (tokens.isAny(i, OTHER_CLAUSES)) {
                 isInFrom[depth] = false;

@@ -60,7 +60,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             context().warnOnce("Queries that select " + uncacheable);
             return MissReason.BYPASSED_MAPPING;
         }
-        if (query == null || query.key() == null) {
+        if (query == null) {
             return MissReason.BYPASSED_KEY;
         }
         InputAnalysis analysis = context().database().inputs();
@@ -69,6 +69,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         if (analysis.ofQuery(query.statement().getSqlString()).unknown() instanceof String input) {
             return lookups.onUnknownInput(input);
+        }
+        if (query.key() == null) {
+            return MissReason.BYPASSED_KEY;
         }
         query.setSpaces(analysis.spacesOf(query.statement()));
         if (!context().database().visibility().isSharedQuery(query.statement())

@@ -48,11 +48,11 @@ public final class BuiltInNames {
             """);
 
     private static final Pattern PURE_FAMILIES =
-            Pattern.compile("(?:array|jsonb?|regexp|regr|st|vec)_\\w+|jsonb?|xml\\w*");
+            Pattern.compile("(?!array_sample|array_shuffle)(?:array|jsonb?|regexp|regr|st|vec)_\\w+|jsonb?|xml\\w*");
 
     /** They write nothing, but read the clock, the session or a sequence, or are random. */
     private static final Set<String> IMPURE = setOf("""
-            current_database current_schema current_schemas current_setting current_timestamp database gen_random_uuid last_insert_id
+            array_sample array_shuffle current_database current_schema current_schemas current_setting current_timestamp database gen_random_uuid last_insert_id
             localtimestamp nextval now set_config version
             """);
 

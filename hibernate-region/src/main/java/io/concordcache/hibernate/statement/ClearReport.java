@@ -152,11 +152,7 @@ public final class ClearReport {
     }
 
     private void addViewReader(Role role, String write) {
-        add(
-                role,
-                ClearCause.SUBQUERY,
-                write,
-                "If that is frequent, do not cache this entity or collection, or name only the tables that matter in @Synchronize");
+        add(role, ClearCause.SUBQUERY, write, "If that is frequent, do not cache this entity or collection");
     }
 
     private void checkWritesThroughView(String table, CascadeGraph cascades) {

@@ -164,6 +164,10 @@ final class InputEntities {
         long total;
     }
 
+    @Entity(name = "offer")
+    @Cache(usage = READ_WRITE)
+    static class Offer extends Row {}
+
     @Entity(name = "nickname")
     @Cache(usage = READ_WRITE)
     static class Nickname extends Row {

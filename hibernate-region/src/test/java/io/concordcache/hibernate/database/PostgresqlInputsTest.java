@@ -4,16 +4,33 @@ import static io.concordcache.hibernate.database.Uncached.assertNotCached;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
 import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.hibernate.stress.Database;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.hibernate.LockMode;
+import org.hibernate.Session;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.junit.jupiter.api.Test;
 
 class PostgresqlInputsTest extends ServerInputsContract {
+    private record OneTenant() implements CurrentTenantIdentifierResolver<String> {
+        @Override
+        public String resolveCurrentTenantIdentifier() {
+            return "a";
+        }
+
+        @Override
+        public boolean validateExistingCurrentSessions() {
+            return false;
+        }
+    }
+
     @Override
     Database database() {
         return Database.POSTGRESQL;
@@ -55,6 +72,67 @@ class PostgresqlInputsTest extends ServerInputsContract {
         openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
 
         assertFollowsBook(nativeQuery("select total from added"), 4, 8);
+    }
+
+    @Test
+    void aQueryFollowsTheFunctionOfAnOperator() {
+        sql(
+                "create function is_worth(bigint, int) returns boolean language sql stable as 'select worth($1) = $2'",
+                "create operator <=> (function = is_worth, leftarg = bigint, rightarg = int)",
+                "create extension pg_trgm");
+        openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
+
+        assertFollowsBook(nativeQuery("select count(*) from shelf where id<=>+3"), 1, 0);
+        assertNotCached(reader, nativeQuery("select count(*) from shelf where name % 'top'"), 1, "similarity_op");
+        assertCaches(nativeQuery("select count(*) from shelf where similarity(name, 'top') >= 1"), 1);
+    }
+
+    @Test
+    void aLockThatTheDialectAddsIsTakenEachTime() {
+        open(Map.of(), Book.class);
+        Function<Session, Object> price =
+                session -> session.createNativeQuery("select price from book where id = 1", Object.class)
+                        .setHibernateLockMode(LockMode.PESSIMISTIC_WRITE)
+                        .setCacheable(true)
+                        .getSingleResult();
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(Databases.selects(reader, () -> reader.inTransaction(price::apply)))
+                    .isOne();
+        }
+    }
+
+    @Test
+    void aTenantFollowsTheInputsOfItsPolicies() {
+        sql(
+                "create table nickname as select id, price from book",
+                "create table offer as select id from book",
+                "alter table nickname enable row level security, force row level security",
+                "alter table offer enable row level security, force row level security",
+                "create function is_reviewed(b bigint) returns boolean language sql stable"
+                        + " as $$ select exists (select 1 from review where book = b) and current_user is not null $$",
+                "create policy reviewed on nickname using (is_reviewed(id) and current_setting('app.org', true) is null"
+                        + " and exists (select 1 from visitor where visits = 0 and session_user is not null))",
+                "create policy valid on offer using (current_date is not null)");
+        open(
+                Map.of("hibernate.tenant_identifier_resolver", new OneTenant()),
+                InputEntities.Nickname.class,
+                InputEntities.Offer.class,
+                Book.class);
+        var reads = List.of(
+                find(InputEntities.Nickname.class, 1, each -> each.price), query("select max(price) from nickname"));
+        reads.forEach(read -> assertCaches(read, 1));
+
+        execute("update visitor set visits = 1");
+        reads.forEach(
+                read -> assertThat(reader.<Object>fromTransaction(read::apply)).isNull());
+        execute("update visitor set visits = 0");
+        reads.forEach(read -> assertCaches(read, 1));
+
+        write(session -> session.remove(session.find(Book.class, 1L)));
+        reads.forEach(
+                read -> assertThat(reader.<Object>fromTransaction(read::apply)).isNull());
+        assertNotCached(reader, find(InputEntities.Offer.class, 1, each -> each.id), 1, "a policy of offer");
     }
 
     @Test

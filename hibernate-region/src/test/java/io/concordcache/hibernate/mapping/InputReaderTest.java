@@ -16,6 +16,10 @@ class InputReaderTest {
             POSTGRESQL | select distinct on (a) age(b), s.lower(c) from f(1) | | age f s.lower
             POSTGRESQL | select a.user, a.current_date, x as user from a where tags @> ? | a |
             MYSQL      | select user, unix_timestamp(t), unix_timestamp() from user use index (i) | user | unix_timestamp
+            POSTGRESQL | select array_shuffle(x), array_sample(x, 1), array_length(x, 1) from apply where x is not null | apply | array_sample array_shuffle
+            MYSQL      | select apply, b from a use index for order by (i) ignore key for group by (j), c force index for join (k), d | a c d |
+            H2         | select * from values (1), (2), a | a |
+            SQLITE     | select 1 from a where id in b and id not in main.c | a b main.c |
             SQLITE     | select date(), date(t) from main.a | main.a | date
             SQL_SERVER | select top (1) newid(a) from a with (nolock) cross apply b | a b | newid
             """)
@@ -25,6 +29,7 @@ class InputReaderTest {
         assertThat(inputs.unknown()).isNull();
         assertThat(inputs.relations()).map(SqlInputs.Name::qualified).containsExactlyInAnyOrder(names(relations));
         assertThat(inputs.functions())
+                .filteredOn(call -> !call.isOperator())
                 .filteredOn(call -> !BuiltInNames.isPure(call.function().qualified(), call.hasArguments()))
                 .map(call -> call.function().qualified())
                 .containsExactlyInAnyOrder(names(calls));
@@ -39,6 +44,8 @@ class InputReaderTest {
             POSTGRESQL | select 1 from a where t > CURRENT_TIMESTAMP(3) | current_timestamp
             POSTGRESQL | select 1 from a where owner = user | user
             POSTGRESQL | select 1 from a where t > ' Today '::date | today
+            POSTGRESQL | select 1 from a where t > timestamp 'yesterday 18:00' | yesterday
+            MYSQL      | select sql_calc_found_rows id from a limit 1 | sql_calc_found_rows
             POSTGRESQL | select 1 from a tablesample system (1) | tablesample
             POSTGRESQL | select 1 from a for no key update | lock
             POSTGRESQL | with d as (delete from a returning id) select * from d | writes

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record QueryInput(String sql, List<ParameterRecorder.Call> parameters, int[] limits, String hints, long layout) {
     /**
-     * Returns null if only the driver can tell what a parameter is.
+     * Returns null if only the driver can tell what a parameter is, or if the query locks rows, which its SQL need not show yet.
      *
      * @param transformer turns a row into an element of the result
      * @param resultType the requested type of those elements
@@ -34,10 +34,11 @@ public record QueryInput(String sql, List<ParameterRecorder.Call> parameters, in
             @Nullable Object transformer,
             @Nullable Class<?> resultType) {
         List<ParameterRecorder.Call> parameters = ParameterRecorder.record(select, bindings, execution);
-        if (parameters == null) {
+        QueryOptions options = execution.getQueryOptions();
+        LockMode lock = lockOf(options);
+        if (parameters == null || lock.greaterThan(LockMode.OPTIMISTIC_FORCE_INCREMENT)) {
             return null;
         }
-        QueryOptions options = execution.getQueryOptions();
         Limit limit = Objects.requireNonNullElse(options.getLimit(), Limit.NONE);
         int[] limits = {
             Objects.requireNonNullElse(limit.getFirstRow(), -1),
@@ -46,14 +47,17 @@ public record QueryInput(String sql, List<ParameterRecorder.Call> parameters, in
             (Integer) Coupling.MAX_ROWS.get(select)
         };
         long layout = GeneratedSelect.layoutOf(select).hashWith(options, transformer, resultType);
-        return new QueryInput(select.getSqlString(), parameters, limits, hintsOf(options), layout);
+        return new QueryInput(select.getSqlString(), parameters, limits, hintsOf(options, lock), layout);
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
-    private static String hintsOf(QueryOptions options) {
-        LockMode lock = options.getLockOptions() == null
+    private static LockMode lockOf(QueryOptions options) {
+        return options.getLockOptions() == null
                 ? LockMode.NONE
                 : options.getLockOptions().getLockMode();
+    }
+
+    private static String hintsOf(QueryOptions options, LockMode lock) {
         List<String> hints = options.getDatabaseHints();
         return hints == null || hints.isEmpty() ? lock.name() : lock.name() + hints;
     }
