@@ -17,6 +17,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
+import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what the statements of one connection change, and passes that to its transaction. Confined to the connection's thread. */
@@ -161,7 +162,12 @@ final class ConnectionWrites implements ConnectionAdvice {
     /** A commit also commits what Hibernate has flushed on the connection, and has not locked yet. */
     private DriverCall withFlushedChanges(DriverCall commit) {
         return () -> {
-            Runnable release = EarlyCommits.lock(target);
+            Runnable release;
+            try {
+                release = EarlyCommits.lock(target);
+            } catch (CacheException e) {
+                throw HeldLocks.refusal(e);
+            }
             try {
                 return commit.run();
             } finally {

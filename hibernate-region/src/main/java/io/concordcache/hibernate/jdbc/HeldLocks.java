@@ -90,7 +90,7 @@ final class HeldLocks {
         return all;
     }
 
-    private static SQLTransientException refusal(CacheException cause) {
+    static SQLTransientException refusal(CacheException cause) {
         return new SQLTransientException(cause.getMessage(), GENERAL_ERROR, cause);
     }
 

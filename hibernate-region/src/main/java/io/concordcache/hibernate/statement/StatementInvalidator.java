@@ -201,7 +201,13 @@ public final class StatementInvalidator implements StatementListener {
     private static Runnable lock(
             SharedSessionContractImplementor session, JdbcOperationQuery statement, Runnable locking) {
         Runnable release = TransactionSync.of(session).locks().lockForStatement(locking);
-        Runnable releaseCommitted = TransactionSync.of(session).lockIfCommitting(statement.getSqlString());
+        Runnable releaseCommitted;
+        try {
+            releaseCommitted = TransactionSync.of(session).lockIfCommitting(statement.getSqlString());
+        } catch (CacheException e) {
+            release.run();
+            throw e;
+        }
         return () -> {
             releaseCommitted.run();
             release.run();

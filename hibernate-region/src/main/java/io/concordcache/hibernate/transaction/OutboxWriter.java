@@ -5,6 +5,7 @@ import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -70,11 +71,14 @@ final class OutboxWriter {
         }
     }
 
-    /** With a lease, records changes that a statement is about to commit without a lock. */
+    /**
+     * Applies the failure policy to changes that a statement is about to commit without a lock.
+     *
+     * @throws CacheException if the statement must not run
+     */
     void beforeImplicitCommit(LockRequest changes) {
-        if (store.lease().coversCommits()) {
-            insert(changes);
-        }
+        store.locks().checkMayCommitUnlocked(new StoreUnavailableException("a statement may commit these changes"));
+        insert(changes);
     }
 
     /** Returns whether a savepoint or a commit that Hibernate does not know of may have taken the rows written so far, and the lock on the lease. */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A further soft lock, for changes that the database commits outside an ordinary commit. It never fails the application: if the store is unavailable, the
- * roles are cleared when it returns.
+ * A further soft lock, for changes that the database commits outside an ordinary commit. If the store is unavailable, the roles are cleared when it
+ * returns.
  *
  * @param mayWait false if the store has just failed this transaction
  */
@@ -27,7 +27,11 @@ record RepairLock(StoreConnection store, LockRequest changes, boolean mayWait) {
     /** A transaction may need this lock for many statements, each time with all of its keys. */
     private static final int MAX_KEYS = 10_000;
 
-    /** Returns what releases the lock. */
+    /**
+     * Returns what releases the lock.
+     *
+     * @param ifUnavailable may throw, to prevent a commit without the lock
+     */
     Runnable acquire(Consumer<LockRequest> ifUnavailable) {
         return acquire(ifUnavailable, () -> false);
     }

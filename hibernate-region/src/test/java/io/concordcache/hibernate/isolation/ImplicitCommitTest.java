@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a statement has committed is invalidated, although its transaction is rolled back. */
 @Tag("each-version")
@@ -171,16 +170,24 @@ class ImplicitCommitTest extends BankFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theInvalidationFollowsAnOutage(boolean triesToCommit) {
+    @EnumSource
+    void nothingIsCommittedDuringAnOutage(Commit commit) {
         openWarm(Map.of());
         stores.get(0).startOutage();
-        Consumer<Session> work = ((Consumer<Session>) ImplicitCommitTest::flushChanges).andThen(Commit.PROCEDURE.work);
-        if (triesToCommit) {
-            assertThatThrownBy(() -> node.inTransaction(work::accept)).hasStackTraceContaining("did not acknowledge");
-        } else {
-            rollBack(work);
-        }
+        rollBack(session -> {
+            flushChanges(session);
+            assertThatThrownBy(() -> commit.work.accept(session)).hasStackTraceContaining("did not acknowledge");
+        });
+        stores.get(0).endOutage();
+        other.getCache().evictAllRegions();
+        other.inTransaction(session -> assertThat(balance(session, 1)).isEqualTo(100));
+    }
+
+    @Test
+    void theInvalidationFollowsAnOutageIfThePolicyAllowsTheCommit() {
+        openWarm(Map.of("hibernate.cache.concord.on-unavailable", "degrade"));
+        stores.get(0).startOutage();
+        rollBack(((Consumer<Session>) ImplicitCommitTest::flushChanges).andThen(Commit.PROCEDURE.work));
         stores.get(0).endOutage();
         assertChangesAreSeen(node);
         await().untilAsserted(() -> assertChangesAreSeen(other));
