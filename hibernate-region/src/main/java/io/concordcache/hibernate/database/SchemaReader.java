@@ -74,7 +74,13 @@ final class SchemaReader {
         byName.values().removeIf(table -> !table.exists);
         for (Map.Entry<TableName, TableDescription> table : tables.entrySet()) {
             readCascadesInto(table.getKey());
-            foreignKeys.getOrDefault(table.getKey(), List.of()).forEach(table.getValue()::addForeignKey);
+            for (Catalog.Link link : foreignKeys.getOrDefault(table.getKey(), List.of())) {
+                if (link.validIn() instanceof String schema) {
+                    table.getValue()
+                            .addForeignKey(
+                                    schema, link.column(), link.key().parent().name());
+                }
+            }
         }
         return merge(known, byName);
     }

@@ -65,15 +65,10 @@ final class TableDescription {
                 .orElse(Set.of());
     }
 
-    void addForeignKey(Catalog.Link link) {
-        String schema = link.validIn();
-        if (schema != null) {
-            foreignKeys
-                    .computeIfAbsent(schema, _ -> new HashSet<>())
-                    .add(new DatabaseSchema.KeyColumn(
-                            SqlNames.normalize(link.column()),
-                            SqlNames.normalize(link.key().parent().name())));
-        }
+    void addForeignKey(String schema, String column, String parent) {
+        foreignKeys
+                .computeIfAbsent(schema, _ -> new HashSet<>())
+                .add(new DatabaseSchema.KeyColumn(SqlNames.normalize(column), SqlNames.normalize(parent)));
     }
 
     /** All schemas must have the key too. Their indexes tell which have the table. */

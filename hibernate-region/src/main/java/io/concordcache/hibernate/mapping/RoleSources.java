@@ -2,15 +2,20 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Component;
 import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Selectable;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.Value;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +103,27 @@ public final class RoleSources {
     }
 
     private void addExpressions(Value value) {
-        value.getSelectables()
-                .forEach(each -> addSql(each instanceof Column column ? column.getCustomRead() : each.getText()));
+        Set<Column> unread = Collections.newSetFromMap(new IdentityHashMap<>());
+        aggregateMembers(value).forEach(unread::add);
+        for (Selectable each : value.getSelectables()) {
+            if (!(each instanceof Column column)) {
+                addSql(each.getText());
+            } else if (!unread.contains(column)) {
+                addSql(column.getCustomRead());
+            }
+        }
+    }
+
+    /** A load selects the one column of a JSON, XML or struct embeddable, without the expressions that extract its members. */
+    private static Stream<Column> aggregateMembers(Value value) {
+        if (!(value instanceof Component component)) {
+            return Stream.empty();
+        }
+        return component.getAggregateColumn() == null
+                ? component.getProperties().stream().flatMap(each -> aggregateMembers(each.getValue()))
+                : component.getSelectables().stream()
+                        .filter(Column.class::isInstance)
+                        .map(Column.class::cast);
     }
 
     private void addTarget(Value value) {

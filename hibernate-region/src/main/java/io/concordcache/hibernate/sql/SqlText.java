@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class SqlText {
     private static final Pattern QUALIFIER_PLACEHOLDER = Pattern.compile("\\{h-(?:schema|catalog|domain)}");
-    private static final Pattern DOLLAR_PLACEHOLDER = Pattern.compile("\\$(?:PlaceHolder|element|index)\\$");
+    private static final Pattern ALIAS_PLACEHOLDER = Pattern.compile("\\$(?:PlaceHolder|element|index)\\$|\\{@}");
     private static final Pattern QUOTES = Pattern.compile("[\"`\\[\\]]");
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]++");
 
@@ -43,12 +43,12 @@ public final class SqlText {
 
     /**
      * Converts SQL from a mapping, in which Hibernate has not yet replaced its placeholders and escaped colons. The default schema is omitted, and a
-     * placeholder that resembles a dollar quote becomes {@code {alias}}.
+     * placeholder that resembles a dollar quote or a variable becomes {@code {alias}}.
      */
     public static String withoutPlaceholders(String sql) {
         String unqualified =
                 QUALIFIER_PLACEHOLDER.matcher(sql.replace("\\:", ":")).replaceAll("");
-        return DOLLAR_PLACEHOLDER.matcher(unqualified).replaceAll("{alias}");
+        return ALIAS_PLACEHOLDER.matcher(unqualified).replaceAll("{alias}");
     }
 
     /** Returns an identifier in lower case, without its qualifiers and quotes. */

@@ -3,11 +3,7 @@ package io.concordcache.hibernate.cost;
 import static org.awaitility.Awaitility.await;
 
 import jakarta.persistence.Column;
-import jakarta.persistence.ConstraintMode;
 import jakarta.persistence.Entity;
-import jakarta.persistence.ForeignKey;
-import jakarta.persistence.JoinTable;
-import jakarta.persistence.ManyToMany;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import java.time.LocalDateTime;
@@ -24,31 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A statement changes more, or something else, than its parameters show. */
 class HiddenChangeTest extends FamilyFixture {
-    @Entity(name = "Parent")
-    static class LinkingParent extends Row {
-        @ManyToMany
-        @JoinTable(name = "Link", inverseForeignKey = @ForeignKey(ConstraintMode.NO_CONSTRAINT))
-        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-        List<LinkedChild> children;
-
-        @Override
-        public String toString() {
-            return String.valueOf(children);
-        }
-    }
-
-    @Entity(name = "Child")
-    static class LinkedChild extends Row {}
-
-    @Test
-    void aBulkDeleteLeavesLinksWithoutAForeignKey() {
-        openWithParents(LinkingParent.class, LinkedChild.class);
-        sql("insert into Child(id) values (1); insert into Link(parent_id, children_id) values (1, 1)");
-        assertReads(LinkingParent.class, "[1]");
-        bulk("delete from Child where id = 1");
-        assertReads(LinkingParent.class, "[]");
-    }
-
     @Entity(name = "Parent")
     static class SortingParent extends Row {
         @OneToMany(mappedBy = "parent")

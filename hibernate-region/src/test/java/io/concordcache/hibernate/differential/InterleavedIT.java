@@ -38,7 +38,7 @@ class InterleavedIT {
                 new Setup(Layout.SINGLE_NODE, Mode.PLAIN, 25),
                 new Setup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, 10),
                 new Setup(Layout.SINGLE_NODE, Mode.BATCHES, 25),
-                new Setup(Layout.SINGLE_NODE, Mode.REPEATABLE_READ, 10),
+                new Setup(Layout.SINGLE_NODE, Mode.H2_SNAPSHOT, 10),
                 new Setup(Layout.MIXED_RELEASES, Mode.PLAIN, 15),
                 new Setup(Layout.MIXED_RELEASES, Mode.QUERY_CACHE, 5));
     }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.h2.engine.Constants;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
@@ -31,6 +32,7 @@ final class InterleavedNodes implements AutoCloseable {
         READ_UNCOMMITTED(Connection.TRANSACTION_READ_UNCOMMITTED, Map.of()),
         READ_COMMITTED(Connection.TRANSACTION_READ_COMMITTED, Map.of()),
         REPEATABLE_READ(Connection.TRANSACTION_REPEATABLE_READ, Map.of()),
+        H2_SNAPSHOT(Constants.TRANSACTION_SNAPSHOT, Map.of()),
         /** MariaDB's {@code innodb_snapshot_isolation}: a write fails if its row has changed since the snapshot. */
         INNODB_SNAPSHOT(Connection.TRANSACTION_REPEATABLE_READ, Map.of()),
         SERIALIZABLE(Connection.TRANSACTION_SERIALIZABLE, Map.of());

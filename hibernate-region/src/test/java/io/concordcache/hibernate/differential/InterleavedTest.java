@@ -32,7 +32,7 @@ class InterleavedTest {
     @ParameterizedTest
     @CsvSource({
         "UNVERSIONED, PLAIN",
-        "UNVERSIONED, REPEATABLE_READ",
+        "UNVERSIONED, H2_SNAPSHOT",
         "DYNAMIC_UPDATE, QUERY_CACHE",
         "COMPOSITE_KEYS, BATCHES",
         "NESTED_CASCADES, PLAIN",

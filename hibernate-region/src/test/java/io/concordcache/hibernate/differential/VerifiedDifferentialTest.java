@@ -67,7 +67,7 @@ class VerifiedDifferentialTest {
     @EnumSource
     @Tag("long")
     void interleavedTransactionsRaiseNoAlarm(InterleavedModel model) throws Exception {
-        for (Mode mode : List.of(Mode.READ_COMMITTED, Mode.REPEATABLE_READ)) {
+        for (Mode mode : List.of(Mode.READ_COMMITTED, Mode.H2_SNAPSHOT)) {
             try (Deployment deployment = new Deployment(Layout.SINGLE_NODE);
                     InterleavedNodes nodes =
                             new InterleavedNodes(deployment, Interleavings.h2(), model, mode, VerifiedHits.EVERY_HIT)) {

@@ -169,9 +169,14 @@ class ImplicitCommitTest extends BankFixture {
         assertChangesAreSeen(other);
     }
 
+    /** H2 does not tell whether a Java alias can commit. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "PROCEDURE", mode = EnumSource.Mode.EXCLUDE)
     void nothingIsCommittedDuringAnOutage(Commit commit) {
+        assertIsRefusedDuringAnOutage(commit);
+    }
+
+    void assertIsRefusedDuringAnOutage(Commit commit) {
         openWarm(Map.of());
         stores.get(0).startOutage();
         rollBack(session -> {
@@ -185,7 +190,8 @@ class ImplicitCommitTest extends BankFixture {
 
     @Test
     void theInvalidationFollowsAnOutageIfThePolicyAllowsTheCommit() {
-        openWarm(Map.of("hibernate.cache.concord.on-unavailable", "degrade"));
+        openWarm(Map.of(
+                "hibernate.cache.concord.on-unavailable", "degrade", "hibernate.cache.concord.time-to-live", "1h"));
         stores.get(0).startOutage();
         rollBack(((Consumer<Session>) ImplicitCommitTest::flushChanges).andThen(Commit.PROCEDURE.work));
         stores.get(0).endOutage();

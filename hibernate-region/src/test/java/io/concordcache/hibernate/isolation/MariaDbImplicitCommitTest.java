@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -103,5 +104,10 @@ class MariaDbImplicitCommitTest extends ImplicitCommitTest {
         });
 
         assertBalance(100);
+    }
+
+    @Test
+    void noProcedureCommitsDuringAnOutage() {
+        assertIsRefusedDuringAnOutage(Commit.PROCEDURE);
     }
 }
