@@ -45,10 +45,13 @@ public final class BuiltInNames {
             family host inet6_aton inet6_ntoa inet_aton inet_ntoa masklen network point polygon
             phraseto_tsquery plainto_tsquery setweight to_tsquery to_tsvector ts_headline ts_rank ts_rank_cd websearch_to_tsquery
             extractvalue xpath xpath_exists
+            aes_encrypt compress export_set get_format is_ipv4 is_ipv6 is_uuid make_set natural_sort_key sformat stringdecode stringencode uncompress weight_string
+            acosd asind atan2d atand cosd cotd min_scale sind tand trim_scale
+            box cidr circle inet mbrcontains mbrintersects mbrwithin numnode range_intersect_agg strip tsquery tsvector
             """);
 
-    private static final Pattern PURE_FAMILIES =
-            Pattern.compile("(?!array_sample|array_shuffle)(?:array|jsonb?|regexp|regr|st|vec)_\\w+|jsonb?|xml\\w*");
+    private static final Pattern PURE_FAMILIES = Pattern.compile(
+            "(?!array_sample|array_shuffle)(?:array|jsonb?|regexp|regr|st|vec)_\\w+|jsonb?|xml\\w*|(?:date|int4|int8|num|ts|tstz)multirange");
 
     /** They write nothing, but read the clock, the session or a sequence, or are random. */
     private static final Set<String> IMPURE = setOf("""

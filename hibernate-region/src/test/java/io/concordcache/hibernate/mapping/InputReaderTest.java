@@ -20,6 +20,7 @@ class InputReaderTest {
             MYSQL      | select apply, b from a use index for order by (i) ignore key for group by (j), c force index for join (k), d | a c d |
             H2         | select * from values (1), (2), a | a |
             SQLITE     | select 1 from a where id in b and id not in main.c | a b main.c |
+            H2         | select stringdecode(x), natural_sort_key(x), mbrcontains(x, y), trim_scale(x) from a | a |
             SQLITE     | select date(), date(t) from main.a | main.a | date
             SQL_SERVER | select top (1) newid(a) from a with (nolock) cross apply b | a b | newid
             """)
