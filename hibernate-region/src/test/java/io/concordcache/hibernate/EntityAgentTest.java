@@ -226,7 +226,8 @@ class EntityAgentTest {
                 assertSameAnswers(Map.of(), List.of(writer, reader));
 
                 for (String name : List.of("find 1", "find b", "branch", "fetch")) {
-                    assertThat(Databases.selects(reader, () -> reader.inStatelessTransaction(reads().get(name)::apply)))
+                    assertThat(Databases.selects(
+                                    reader, () -> reader.fromStatelessTransaction(reads().get(name)::apply)))
                             .as(name)
                             .isZero();
                 }

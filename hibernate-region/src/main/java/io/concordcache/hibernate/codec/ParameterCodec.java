@@ -48,7 +48,7 @@ final class ParameterCodec {
             @Nullable Object[] arguments = call.arguments();
             out.writeByte(arguments.length);
             for (int i = 0; i < arguments.length; i++) {
-                if (!(i == 2 && arguments[i] instanceof Calendar zone
+                if (!((i == 2 && arguments[i] instanceof Calendar zone)
                         ? writeCalendar(zone)
                         : writeValue(arguments[i]))) {
                     return false;

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * state differs from it. Thread-safe.
  */
 public final class LoadedStateRecorder implements ListenerObserver.LoadObserver, LoadedEntryBuilder.StateSource {
-    private static final Runnable NOTHING = () -> {};
-
     private final Conversions conversions;
     private final @Nullable PreLoadEventListener first;
 
@@ -69,12 +67,12 @@ public final class LoadedStateRecorder implements ListenerObserver.LoadObserver,
         }
         EntityPersister entity = event.getPersister();
         if (entity == null) {
-            return NOTHING;
+            return () -> {};
         }
         if (entity.hasNaturalIdCache()) {
             checkNaturalId(event, entity);
         }
-        return mayChange ? watch(event, entity) : NOTHING;
+        return mayChange ? watch(event, entity) : () -> {};
     }
 
     /** Checks a row. A hit has been checked as it was converted, and differs in that it already has an entry. */

@@ -142,6 +142,7 @@ abstract class ApplicationCodeContract extends ConversionFixture {
         Caller.CLERK.run(() -> assertHit(collectionsOf(2).get(1)));
     }
 
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
     private static Function<Session, ?> login(String login) {
         return session -> session.bySimpleNaturalId(Account.class).load(login) != null;
     }
@@ -275,6 +276,7 @@ abstract class ApplicationCodeContract extends ConversionFixture {
         });
     }
 
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
     private static Function<Session, ?> title(String title) {
         return session -> session.bySimpleNaturalId(Note.class).load(title);
     }

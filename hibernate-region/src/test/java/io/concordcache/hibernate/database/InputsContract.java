@@ -138,6 +138,7 @@ abstract class InputsContract extends LibraryFixture {
     }
 
     @Test
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
     void theClockPreventsCaching() {
         open(Map.of(), Token.class, Dated.class, Aging.class, Fresh.class, Visitor.class);
 

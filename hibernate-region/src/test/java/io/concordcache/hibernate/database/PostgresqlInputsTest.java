@@ -97,7 +97,7 @@ class PostgresqlInputsTest extends ServerInputsContract {
                         .getSingleResult();
 
         for (int i = 0; i < 3; i++) {
-            assertThat(Databases.selects(reader, () -> reader.inTransaction(price::apply)))
+            assertThat(Databases.selects(reader, () -> reader.fromTransaction(price::apply)))
                     .isOne();
         }
     }

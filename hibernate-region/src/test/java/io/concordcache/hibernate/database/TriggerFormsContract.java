@@ -188,7 +188,7 @@ abstract class TriggerFormsContract extends LibraryFixture {
         int before = stored("select coalesce(max(stamp), 0) from account where id = " + id);
         Map<Function<Session, Object>, Object> others = Map.of(OTHER_ACCOUNT, 0, ACCOUNTS, 2, BY_CODE, 2, VISITS, 0);
         others.forEach(this::assertCaches);
-        reader.inTransaction(stamp::apply);
+        reader.fromTransaction(stamp::apply);
 
         write.run();
 

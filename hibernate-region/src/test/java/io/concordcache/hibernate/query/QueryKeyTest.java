@@ -93,6 +93,7 @@ class QueryKeyTest {
     }
 
     @SafeVarargs
+    @SuppressWarnings("varargs") // List.of only reads the array
     private <T> void assertDistinctHits(BiFunction<Session, T, SelectionQuery<?>> query, T... variants) {
         assertDistinctHits(
                 List.of(variants),

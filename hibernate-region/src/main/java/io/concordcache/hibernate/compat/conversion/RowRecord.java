@@ -48,7 +48,7 @@ public final class RowRecord {
     /** The values that one column of a collection role has yielded in all rows. */
     private static final class Elements {
         private final Map<@Nullable Object, @Nullable Object> byEquality = new HashMap<>();
-        private final Map<@Nullable Object, @Nullable Object> byIdentity = new IdentityHashMap<>();
+        private final IdentityHashMap<@Nullable Object, @Nullable Object> byIdentity = new IdentityHashMap<>();
 
         void add(@Nullable Object value, @Nullable Object column) {
             for (Map<@Nullable Object, @Nullable Object> columns : List.of(byEquality, byIdentity)) {
@@ -78,7 +78,7 @@ public final class RowRecord {
     /** The collection roles in which a column has become null, so that Hibernate may have skipped its row. */
     private final Set<String> incomplete = new HashSet<>();
 
-    private final Map<Object[], Object[]> states = new IdentityHashMap<>();
+    private final IdentityHashMap<Object[], Object[]> states = new IdentityHashMap<>();
 
     /** @param recordsCollections false for cursors, whose collections are not cached */
     public RowRecord(boolean recordsCollections) {

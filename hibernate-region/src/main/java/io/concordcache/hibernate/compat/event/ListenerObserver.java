@@ -124,7 +124,10 @@ public final class ListenerObserver {
             if (Coupling.GROUP_LISTENERS.hasName(method)) {
                 return all;
             }
-            return method.equals("isEmpty") ? Boolean.FALSE : invocation.proceed();
+            if (method.equals("isEmpty")) {
+                return false;
+            }
+            return invocation.proceed();
         });
     }
 

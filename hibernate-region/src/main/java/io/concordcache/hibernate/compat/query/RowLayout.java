@@ -46,7 +46,7 @@ public record RowLayout(long hash, boolean dropsDuplicates) {
         }
     };
 
-    /** @param columns the type of each selected column, if it has one */
+    /** Returns the layout of generated SQL, given the type of each selected column that has one. */
     public static RowLayout ofGenerated(List<@Nullable JdbcMappingContainer> columns, List<DomainResult<?>> results) {
         long hash = SEED;
         for (JdbcMappingContainer type : columns) {

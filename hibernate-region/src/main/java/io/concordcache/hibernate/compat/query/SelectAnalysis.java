@@ -15,7 +15,7 @@ public record SelectAnalysis(
         boolean hasUserType) {
     /** Thread-safe. */
     public interface Analyzer {
-        /** @param statement Hibernate's {@code SelectStatement} */
+        /** Analyzes Hibernate's {@code SelectStatement}. */
         SelectAnalysis analyze(Object statement);
     }
 }
