@@ -33,6 +33,9 @@ final class ConnectionWrites implements ConnectionAdvice {
     /** Whether the next execution writes some table, even if it returns rows. */
     private boolean hasPlannedWrite;
 
+    /** Whether no statement has run since a rollback. Hibernate restores auto-commit mode before it reports that. */
+    private boolean isRolledBack;
+
     /** Both are null until the first statement that matters. */
     private @Nullable DatabaseName database;
 
@@ -161,6 +164,9 @@ final class ConnectionWrites implements ConnectionAdvice {
 
     /** A commit also commits what Hibernate has flushed on the connection, and has not locked yet. */
     private DriverCall withFlushedChanges(DriverCall commit) {
+        if (isRolledBack) {
+            return commit;
+        }
         return () -> {
             Runnable release;
             try {
@@ -188,6 +194,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     @Override
     public void rollback(DriverCall call) throws SQLException {
         var _ = call.run();
+        isRolledBack = true;
         var _ = checks.endTransaction();
         if (transaction != null) {
             transaction().end();
@@ -272,6 +279,7 @@ final class ConnectionWrites implements ConnectionAdvice {
             completion = null;
             boolean isWrite = hasPlannedWrite;
             hasPlannedWrite = false;
+            isRolledBack = false;
             try {
                 if (writes != null && writes.has(SqlTrait.ENDS) && checks.endTransaction()) {
                     addEverything();
