@@ -149,7 +149,7 @@ class ArchitectureTest {
             .whereLayer("database")
             .mayOnlyAccessLayers("compat", "sql", "mapping", "config")
             .whereLayer("codec")
-            .mayOnlyAccessLayers("compat", "mapping", "config")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "config")
             .whereLayer("store")
             .mayOnlyAccessLayers("compat", "config", "database")
             .whereLayer("transaction")

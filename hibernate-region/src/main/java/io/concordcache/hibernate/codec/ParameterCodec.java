@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.query.ParameterRecorder;
+import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.Marshaller;
@@ -40,7 +41,7 @@ final class ParameterCodec {
         this.marshaller = marshaller;
     }
 
-    /** Returns false if a value has no reliable bytes. */
+    /** Returns false if a value has no reliable bytes, or may stand for the current time. */
     boolean write(List<ParameterRecorder.Call> calls) {
         out.writeVarLong(calls.size());
         for (ParameterRecorder.Call call : calls) {
@@ -64,6 +65,8 @@ final class ParameterCodec {
             out.writeByte(NULL);
         } else if (value instanceof Integer number) {
             out.writeByte(INTEGER).writeVarLong(Integer.toUnsignedLong(number));
+        } else if (value instanceof String text && BuiltInNames.isRelativeTime(text)) {
+            return false;
         } else if (value instanceof String || value instanceof Boolean || BuiltInCodec.of(value.getClass()) != null) {
             out.writeByte(BUILT_IN).writeNested(marshaller.marshal(value));
         } else if (value instanceof Object[] elements) {

@@ -242,6 +242,10 @@ final class InputWalk {
             return;
         }
         Set<ReadCatalog.Function> found = database.catalog.functions().getOrDefault(name.name(), Set.of());
+        if (call.isImplied()) {
+            followBodies(name.name(), found, step);
+            return;
+        }
         boolean isBuiltIn = BUILT_IN_SCHEMAS.contains(SqlNames.normalize(name.schema()));
         boolean isImpureBuiltIn = isBuiltIn && BuiltInNames.contains(name.name());
         boolean isTenant = step.place == Place.POLICY && TENANT_FUNCTIONS.contains(name.name());

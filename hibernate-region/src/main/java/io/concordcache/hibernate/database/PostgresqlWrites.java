@@ -16,7 +16,8 @@ final class PostgresqlWrites {
      *
      * <p>The inputs of a view or policy come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
      * A table counts as often as the view names it, but not its entry for permissions. The operations 0 to 8 of a {@code SQLVALUEFUNCTION} read the clock.
-     * The extension function {@code unaccent} is declared stable only because it reads a dictionary.
+     * The extension function {@code unaccent} is declared stable only because it reads a dictionary. A name that begins with two colons is an
+     * {@linkplain SqlInputs.Call#IMPLIED implied call}.
      */
     private static final String OBJECTS = """
             with relation as (
@@ -74,6 +75,11 @@ final class PostgresqlWrites {
             union all select 'function', '', o.oprname, null, format('select %s.%I()', p.pronamespace::regnamespace, p.proname)
               from pg_catalog.pg_operator o join pg_catalog.pg_proc p on p.oid = o.oprcode and p.provolatile <> 'i'
               where o.oprnamespace <> 'pg_catalog'::regnamespace
+            union all select 'function', '', '::' || u.member, null, format('select %s.%I()', p.pronamespace::regnamespace, p.proname)
+              from (select castfunc, ''::text from pg_catalog.pg_cast
+                union all select f.oid, f.proname::text from pg_catalog.pg_proc f join pg_catalog.pg_type t on t.oid = f.proargtypes[0]
+                  where t.typtype = 'c' and f.pronargs - f.pronargdefaults <= 1) u(id, member)
+              join routine p on p.oid = u.id and p.provolatile <> 'i'
             union all select 'view', nspname, relname,
                 case when nodes ~ '[{](SQLVALUEFUNCTION|TABLESAMPLECLAUSE|ROWMARKCLAUSE) ' then 'volatile' end, null from tree where prefix = ''
             union all select 'policy clock', nspname, relname, null, null from tree where prefix <> '' and nodes ~ '[{]SQLVALUEFUNCTION :op [0-8] '

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.mapping.SqlInputs.Call;
 import io.concordcache.hibernate.mapping.SqlInputs.Name;
+import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlSyntax;
@@ -12,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +30,6 @@ public final class InputReader {
     /** What follows {@code current} in Derby and Db2. */
     private static final List<String> REGISTERS =
             List.of("date", "time", "timestamp", "timezone", "schema", "sqlid", "user", "isolation", "path", "server");
-
-    /** PostgreSQL and SQLite convert these strings to times. */
-    private static final Pattern RELATIVE_TIME =
-            Pattern.compile("now|(?:\\d[\\d:.]*+\\s++)?(?:today|tomorrow|yesterday)(?:[\\s,]++(?:\\d.*|allballs))?");
 
     private static final List<String> LOCKS = List.of("update", "share", "no", "key");
 
@@ -93,6 +89,7 @@ public final class InputReader {
                     .forEach(starts::add);
         } else if (syntax == SqlSyntax.POSTGRESQL) {
             addOperators(code);
+            addImpliedCalls(code);
         }
         for (int start : starts) {
             int end = code.endOfName(start);
@@ -129,6 +126,16 @@ public final class InputReader {
         }
     }
 
+    private void addImpliedCalls(SqlTokens code) {
+        for (int i = 0; i < code.size(); i++) {
+            if (code.is(i, "cast") || (code.is(i, ':') && code.is(i + 1, ':'))) {
+                functions.add(Call.implied(""));
+            } else if (code.is(i - 1, '.') && code.isName(i)) {
+                functions.add(Call.implied(SqlNames.normalize(code.text(i))));
+            }
+        }
+    }
+
     private static Name nameOf(SqlTokens code, int start, int end) {
         String schema = end - start < 3 ? "" : code.name(code.isName(end - 3) ? end - 3 : end - 4);
         return new Name(schema, SqlNames.normalize(code.text(end - 1)));
@@ -148,7 +155,7 @@ public final class InputReader {
         if (code.is(at, SqlTokens.Kind.STRING)) {
             String content = code.content(at).strip().toLowerCase(Locale.ROOT);
             boolean isConverted = syntax != SqlSyntax.MYSQL && syntax != SqlSyntax.H2;
-            return isConverted && RELATIVE_TIME.matcher(content).matches() ? "the time '" + content + "'" : null;
+            return isConverted && BuiltInNames.isRelativeTime(content) ? "the time '" + content + "'" : null;
         }
         int end = code.endOfName(at);
         if (end > at + 1) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param relations the tables and views, as often as it names them
  * @param shadowed the names that it defines itself, which may also stand for relations
- * @param functions the names that it calls, including keywords, built-in functions and PostgreSQL's operators
+ * @param functions the names that it calls, including keywords, built-in functions, and PostgreSQL's operators and implied calls
  * @param unknown describes an input that is no relation, such as the clock; null if there is none
  */
 public record SqlInputs(
@@ -60,6 +60,18 @@ public record SqlInputs(
 
     /** A use of a function. */
     public record Call(Name function, boolean hasArguments) {
+        /** Stands for the functions of all of the application's casts. With a name after it, it stands for {@code row.name}, which may call a function. */
+        public static final String IMPLIED = "::";
+
+        static Call implied(String member) {
+            return new Call(new Name("", IMPLIED + member), true);
+        }
+
+        /** Returns whether it calls only what the catalog lists under its name, if anything. */
+        public boolean isImplied() {
+            return function.name().startsWith(IMPLIED);
+        }
+
         /** Returns whether its name is a run of symbols, which may consist of several operators. */
         public boolean isOperator() {
             return function.name().chars().allMatch(each -> OPERATOR_SYMBOLS.indexOf(each) >= 0);

@@ -63,6 +63,10 @@ public final class BuiltInNames {
     private static final Pattern NEEDS_NO_ARGUMENTS =
             Pattern.compile("by|cume_dist|\\w*rank|mode|over|pi|row|row_number|(?:json|make_)\\w+|as|in");
 
+    private static final Pattern RELATIVE_TIME = Pattern.compile(
+            "\\s*+(?:now|(?:\\d[\\d:.]*+\\s++)?(?:today|tomorrow|yesterday)(?:[\\s,]++(?:\\d.*|allballs))?)\\s*+",
+            Pattern.CASE_INSENSITIVE);
+
     private BuiltInNames() {}
 
     private static Set<String> setOf(String names) {
@@ -75,6 +79,11 @@ public final class BuiltInNames {
                         || PURE.contains(name)
                         || PURE_FAMILIES.matcher(name).matches())
                 && (hasArguments || NEEDS_NO_ARGUMENTS.matcher(name).matches());
+    }
+
+    /** Returns whether PostgreSQL or SQLite would read the clock to convert a string to a time. */
+    public static boolean isRelativeTime(String value) {
+        return RELATIVE_TIME.matcher(value).matches();
     }
 
     /** Returns whether a name is built in and writes nothing. That is needed only while the catalog cannot tell. */

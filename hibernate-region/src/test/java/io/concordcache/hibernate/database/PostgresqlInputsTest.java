@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import static io.concordcache.hibernate.database.Uncached.assertNotCached;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
@@ -9,6 +10,7 @@ import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
 import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.hibernate.stress.Database;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -85,6 +87,39 @@ class PostgresqlInputsTest extends ServerInputsContract {
         assertFollowsBook(nativeQuery("select count(*) from shelf where id<=>+3"), 1, 0);
         assertNotCached(reader, nativeQuery("select count(*) from shelf where name % 'top'"), 1, "similarity_op");
         assertCaches(nativeQuery("select count(*) from shelf where similarity(name, 'top') >= 1"), 1);
+    }
+
+    @Test
+    void aQueryFollowsAFunctionThatLooksLikeAColumn() {
+        sql("create function total(shelf) returns bigint language sql stable as 'select worth($1.id)'");
+        openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
+
+        assertFollowsBook(nativeQuery("select s.total from shelf s"), 3, 7);
+    }
+
+    @Test
+    void aQueryFollowsTheFunctionOfACast() {
+        sql(
+                "create function to_worth(shelf) returns bigint language sql stable as 'select worth($1.id)'",
+                "create cast (shelf as bigint) with function to_worth");
+        openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
+
+        assertFollowsBook(nativeQuery("select cast(s as bigint) from shelf s"), 3, 7);
+    }
+
+    @Test
+    void aParameterThatTheDatabaseReadsAsTheClockPreventsCaching() {
+        open(Map.of(), Book.class);
+        Function<String, Long> selects = time -> Databases.selects(
+                reader,
+                () -> reader.inTransaction(session -> session.createNativeQuery(
+                                "select count(*) from book where cast(:time as timestamp) > '2020-01-01'", Object.class)
+                        .setParameter("time", time)
+                        .setCacheable(true)
+                        .list()));
+
+        await().pollDelay(Duration.ZERO).until(() -> selects.apply("2021-01-01") == 0);
+        assertThat(Stream.of("now", "now", " Today", " Today").map(selects)).containsOnly(1L);
     }
 
     @Test
