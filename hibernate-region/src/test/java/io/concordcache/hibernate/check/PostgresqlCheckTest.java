@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +77,31 @@ class PostgresqlCheckTest extends ServerCheckContract {
             });
             assertThat(hour).isEqualTo(offset);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aRunningInstanceNoticesARestore(@TempDir Path directory) throws Exception {
+        String dump = directory.resolve("dump").toString();
+        SessionFactory instance = start();
+        runTool("pg_dump", "--format=custom", "--file=" + dump);
+        instance.inTransaction(session -> session.find(Account.class, 1L).balance = 101);
+        awaitHits(instance, 101);
+
+        runTool("pg_restore", "--clean", "--single-transaction", dump);
+
+        eventually()
+                .atMost(Duration.ofSeconds(7))
+                .until(() -> balances(instance).equals(List.of(100, 100)));
+        awaitHits(instance, 100);
+    }
+
+    private void runTool(String... command) throws IOException, InterruptedException {
+        ProcessBuilder tool = new ProcessBuilder(command).redirectErrorStream(true);
+        tool.command().add(1, "--dbname=" + url.replaceFirst("jdbc:([^?]+).*?(user=\\w+).*", "$1?$2"));
+        Process process = tool.start();
+        String output = process.inputReader().readAllAsString();
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     /** The postmaster survives the death of a backend, and recovers without the commits that were not flushed. */
