@@ -30,6 +30,7 @@ import org.hibernate.StatelessSession;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -180,6 +181,18 @@ class InspectorTest extends LibraryFixture {
 
         assertThat(readWith(hiding, VISITS)).isEqualTo(0);
         assertThat(readWith(hiding, PRICE)).isNull();
+    }
+
+    @Test
+    void aSessionReturnsTheApplicationsOwnInspector() {
+        reader.inSession(session -> {
+            assertThat(PRICE.apply(session)).isEqualTo(10);
+
+            assertThat(session.unwrap(SessionImplementor.class)
+                            .getJdbcSessionContext()
+                            .getStatementInspector())
+                    .isSameAs(reader.getSessionFactoryOptions().getStatementInspector());
+        });
     }
 
     @Test

@@ -2,20 +2,23 @@ package io.concordcache.hibernate.compat.connection;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Members;
+import io.concordcache.hibernate.compat.reflect.Proxies;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.JdbcSessionContext;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.jspecify.annotations.Nullable;
 
-/** Shows what the application's {@link StatementInspector} does to the statements on a session's connection. Confined to the session's thread. */
-public final class InspectorObserver implements StatementInspector {
-    private static final long serialVersionUID = 1;
-
+/**
+ * Shows what the application's {@link StatementInspector} does to the statements on a session's connection. It takes the inspector's place only while a
+ * statement is prepared, because applications ask the session for their inspector and cast it. Confined to the session's thread.
+ */
+public final class InspectorObserver implements Proxies.Advice {
     /** Since version 7, Hibernate puts the inspector of each session into a lambda of its own. */
     private static final ClassValue<Optional<Field>> CAPTURED = new ClassValue<>() {
         @Override
@@ -34,12 +37,12 @@ public final class InspectorObserver implements StatementInspector {
         boolean isRewritten(String original, String inspected);
     }
 
-    private final StatementInspector inspector;
-    private final transient Listener listener;
-    private transient boolean hasRewritten;
+    private final JdbcSessionContext context;
+    private final Listener listener;
+    private boolean hasRewritten;
 
-    private InspectorObserver(StatementInspector inspector, Listener listener) {
-        this.inspector = inspector;
+    private InspectorObserver(JdbcSessionContext context, Listener listener) {
+        this.context = context;
         this.listener = listener;
     }
 
@@ -51,9 +54,7 @@ public final class InspectorObserver implements StatementInspector {
     @SuppressWarnings("ReferenceEquality") // identity is meant
     public static void observe(SharedSessionContractImplementor owner, Function<@Nullable Object, Listener> listeners) {
         JdbcSessionContext context = owner.getJdbcSessionContext();
-        StatementInspector given = SqlObserver.unwrap(context.getStatementInspector());
-        // A session can inherit the inspector of another.
-        StatementInspector inspector = given instanceof InspectorObserver other ? other.inspector : given;
+        StatementInspector inspector = SqlObserver.unwrap(context.getStatementInspector());
         boolean isFactorys =
                 inspector == owner.getFactory().getSessionFactoryOptions().getStatementInspector();
         if (isFactorys
@@ -61,10 +62,12 @@ public final class InspectorObserver implements StatementInspector {
                         .getClass()
                         .getName()
                         .equals("org.hibernate.resource.jdbc.internal.EmptyStatementInspector")) {
-            Members.set(
-                    Coupling.STATEMENT_INSPECTOR.member(),
-                    context,
-                    new InspectorObserver(inspector, listeners.apply(isFactorys ? null : originOf(inspector))));
+            var observer = new InspectorObserver(context, listeners.apply(isFactorys ? null : originOf(inspector)));
+            JdbcCoordinator coordinator = (JdbcCoordinator) Proxies.targetOf(owner.getJdbcCoordinator());
+            var _ = coordinator.getStatementPreparer(); // both are created on demand
+            var _ = coordinator.getMutationStatementPreparer();
+            Proxies.decorate(Coupling.STATEMENT_PREPARER.member(), coordinator, observer);
+            Proxies.decorate(Coupling.MUTATION_PREPARER.member(), coordinator, observer);
         }
     }
 
@@ -82,9 +85,8 @@ public final class InspectorObserver implements StatementInspector {
 
     /** A session that shares another's connection also uses its inspector. */
     private static @Nullable InspectorObserver of(SharedSessionContractImplementor session) {
-        JdbcSessionContext context =
-                session.getJdbcCoordinator().getJdbcSessionOwner().getJdbcSessionContext();
-        return SqlObserver.unwrap(context.getStatementInspector()) instanceof InspectorObserver observer
+        return Proxies.adviceOf(session.getJdbcCoordinator().getStatementPreparer())
+                        instanceof InspectorObserver observer
                 ? observer
                 : null;
     }
@@ -100,13 +102,21 @@ public final class InspectorObserver implements StatementInspector {
     }
 
     @Override
-    public String inspect(String sql) {
-        String inspected = Objects.requireNonNullElse(inspector.inspect(sql), sql);
-        hasRewritten = listener.isRewritten(sql, inspected);
-        return inspected;
-    }
-
-    private Object writeReplace() {
-        return inspector;
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    public @Nullable Object around(String method, Object[] arguments, Proxies.Invocation invocation) throws Throwable {
+        StatementInspector inspector = context.getStatementInspector();
+        StatementInspector observing = sql -> {
+            String inspected = Objects.requireNonNullElse(inspector.inspect(sql), sql);
+            hasRewritten = listener.isRewritten(sql, inspected);
+            return inspected;
+        };
+        Members.set(Coupling.STATEMENT_INSPECTOR.member(), context, observing);
+        try {
+            return invocation.proceed();
+        } finally {
+            if (context.getStatementInspector() == observing) { // otherwise an SqlObserver has been added around it
+                Members.set(Coupling.STATEMENT_INSPECTOR.member(), context, inspector);
+            }
+        }
     }
 }

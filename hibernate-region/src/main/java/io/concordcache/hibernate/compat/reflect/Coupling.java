@@ -102,6 +102,8 @@ public enum Coupling {
     MARK_ROLLBACK_ONLY(Need.FROM_7_4, "resource.jdbc.spi.LogicalConnectionImplementor#markRollbackOnly/0"),
     RELEASE_MODE(Need.FROM_8, "resource.jdbc.spi.LogicalConnectionImplementor#resolvedConnectionReleaseMode/0"),
     STATEMENT_INSPECTOR(Need.ALWAYS, "internal.JdbcSessionContextImpl#statementInspector"),
+    STATEMENT_PREPARER(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#statementPreparer"),
+    MUTATION_PREPARER(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#mutationStatementPreparer"),
     EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
     UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),
     JDBC_COORDINATOR(Need.ALWAYS, "internal.AbstractSharedSessionContract#jdbcCoordinator"),
