@@ -60,7 +60,8 @@ class MixedReleasesViewTest extends LibraryFixture {
 
                 reads.forEach(read -> assertCaches(read, 5));
                 reader = current;
-                reads.forEach(read -> assertHit(read, 5));
+                assertHit(reads.getFirst(), 5);
+                assertCaches(reads.getLast(), 5); // the releases have different keys for a query
             }
         }
     }

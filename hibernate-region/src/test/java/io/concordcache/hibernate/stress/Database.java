@@ -29,7 +29,7 @@ public enum Database {
 
     /** Filled by {@code tests/install-databases}. */
     private static final Path INSTALLED =
-            Path.of(System.getenv().getOrDefault("CONCORD_TEST_DATABASES", "/opt/concord-test-databases"));
+            Path.of(System.getenv().getOrDefault("TEST_DATABASES", "/opt/concord-test-databases"));
 
     private static final String INIT_POSTGRESQL = """
             $programs/initdb -D data -U stress -A trust --no-sync >&2
