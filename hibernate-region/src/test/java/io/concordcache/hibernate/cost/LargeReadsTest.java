@@ -560,8 +560,8 @@ class LargeReadsTest {
     void aResultWithMutableColumnsIsCachedOnceItHasShrunk() {
         open(Map.of());
         writeManual(2);
-        ToIntFunction<Session> read =
-                session -> list(session, "select page, current_timestamp from Machine m join m.manual page");
+        ToIntFunction<Session> read = session -> list(
+                session, "select page, cast('2020-01-01 00:00:00' as Timestamp) from Machine m join m.manual page");
         lowerBytesOfQueries(read, 2);
 
         shortenManual();
