@@ -37,6 +37,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** Hibernate 8 gives null for a reference to a hidden row, and takes no hits for an entity from which a restriction can be reached. */
 @Tag("preview")
 @Tag("each-version")
+@Tag("slow")
 class RestrictedReferenceTest {
     @MappedSuperclass
     static class Target {

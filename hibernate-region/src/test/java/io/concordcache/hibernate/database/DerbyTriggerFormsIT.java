@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class DerbyTriggerFormsIT extends TriggerFormsContract {
+class DerbyTriggerFormsIT extends UnrestrictedTriggersContract {
     @Override
     Database database() {
         return null;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The triggers of H2 are Java classes, which cannot be read. */
 @Tag("slow")
-public class H2TriggerFormsTest extends TriggerFormsContract {
+public class H2TriggerFormsTest extends UnrestrictedTriggersContract {
     /** Runs its own name. */
     public static class Script implements Trigger {
         private String sql;

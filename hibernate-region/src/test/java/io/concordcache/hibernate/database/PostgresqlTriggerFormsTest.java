@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
-class PostgresqlTriggerFormsTest extends TriggerFormsContract {
+class PostgresqlTriggerFormsTest extends UnrestrictedTriggersContract {
     @Entity(name = "account")
     @Cache(usage = READ_WRITE)
     static class Dated {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Also runs as a client. */
 @Tag("slow")
-class SqliteTriggerFormsIT extends TriggerFormsContract {
+class SqliteTriggerFormsIT extends UnrestrictedTriggersContract {
     @TempDir
     static Path directory;
 

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
 import io.concordcache.hibernate.DatabaseServer;
@@ -33,7 +32,7 @@ abstract class TriggerFormsContract extends LibraryFixture {
     static final String COUNT_VISIT = "update visitor set visits = visits + 1";
 
     private static final Function<Session, Object> VISITS = find(Visitor.class, 1, visitor -> visitor.visits);
-    private static final Function<Session, Object> OTHER_ACCOUNT = find(Account.class, 2, account -> account.n);
+    static final Function<Session, Object> OTHER_ACCOUNT = find(Account.class, 2, account -> account.n);
     private static final Function<Session, Object> ACCOUNTS = find(Bank.class, 1, bank -> bank.accounts.size());
     private static final Function<Session, Object> BANK = find(Bank.class, 1, bank -> bank.id);
     private static final Function<Session, Object> BY_CODE =
@@ -227,20 +226,6 @@ abstract class TriggerFormsContract extends LibraryFixture {
     }
 
     @Test
-    void aCascadeFiresATrigger() {
-        assumeThat(database() != null && database().isMysqlFamily()).isFalse();
-        after("delete", "entry", COUNT_VISIT);
-        sql("insert into account values (3, 'c', 2, 0, 0)", "insert into entry values (2, 2), (3, 3)");
-        openBank();
-
-        assertCountsVisit(() -> write(session -> session.remove(session.find(Account.class, 1L))), showsSource());
-        assertCountsVisit(
-                () -> writer.inStatelessTransaction(session -> session.delete(session.get(Account.class, 2L))),
-                showsSource());
-        assertCountsVisit(() -> jdbc("delete from account where id = 3"), showsSource());
-    }
-
-    @Test
     void aTimestampCostsItsRowOneMiss() {
         stamp("update");
 
@@ -257,18 +242,6 @@ abstract class TriggerFormsContract extends LibraryFixture {
                 4,
                 () -> jdbc("insert into account (id, code, bank, n, stamp) values (4, 'd', 2, 0, 0)"),
                 showsSource());
-    }
-
-    @Test
-    void aTriggerMayWriteOtherRowsOfItsTable() {
-        assumeThat(database() != null && database().isMysqlFamily()).isFalse();
-        after("insert", "account", "update account set n = n + 1 where id = 2");
-        openBank();
-        assertCaches(OTHER_ACCOUNT, 0);
-
-        write(session -> session.persist(new Account()));
-
-        assertCaches(OTHER_ACCOUNT, 1);
     }
 
     /** Asserts that a trigger's move of a new account to bank 1 reaches the collection. */
