@@ -58,7 +58,7 @@ public final class RowRecord {
         }
 
         /**
-         * An embeddable boxes its primitive fields anew. Any other new object comes from the application's accessors.
+         * An embeddable boxes its primitive fields again on each read. Any other new object comes from the application's accessors.
          *
          * @param isUnique whether the collection has kept only one of the rows with equal values
          */
