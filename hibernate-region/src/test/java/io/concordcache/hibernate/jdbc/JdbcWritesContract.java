@@ -125,6 +125,21 @@ abstract class JdbcWritesContract extends ShopFixture {
                         statement.executeBatch();
                     }
                 }),
+                named("the connection of a result set", connection -> {
+                    try (Statement statement = connection.createStatement();
+                            ResultSet rows = statement.executeQuery("select id from Product")) {
+                        execute(rows.getStatement().getConnection(), RAISE, 1L);
+                    }
+                }),
+                named(
+                        "the connection of the metadata",
+                        connection -> execute(connection.getMetaData().getConnection(), RAISE, 1L)),
+                named("the connection of a result set of the metadata", connection -> {
+                    try (ResultSet rows = connection.getMetaData().getTables(null, null, "none", null)) {
+                        Statement statement = rows.getStatement(); // null with some drivers
+                        execute(statement == null ? connection : statement.getConnection(), RAISE, 1L);
+                    }
+                }),
                 named("the statement's connection", connection -> {
                     try (Statement statement = connection.createStatement()) {
                         execute(statement.getConnection().unwrap(Connection.class), RAISE, 1L);

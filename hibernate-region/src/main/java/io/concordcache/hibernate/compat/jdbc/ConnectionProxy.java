@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,10 @@ public final class ConnectionProxy implements InvocationHandler {
             }
             case "unwrap" -> {
                 return unwrap(proxy, (Class<?>) arguments[0]);
+            }
+            case "getMetaData" -> {
+                DatabaseMetaData metaData = target.getMetaData();
+                return DriverProxies.of(metaData, new MetaDataProxy(metaData, proxy, advice));
             }
             case "setSchema" -> {
                 if (arguments[0] instanceof String schema) {

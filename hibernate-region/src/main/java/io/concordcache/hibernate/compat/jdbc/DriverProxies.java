@@ -26,10 +26,7 @@ final class DriverProxies {
             // A container may load the driver above the application, or beside it.
             ClassLoader loader =
                     sees(type.getClassLoader(), DriverConnections.Observed.class) ? type.getClassLoader() : own;
-            Set<Class<?>> interfaces = new LinkedHashSet<>();
-            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-                addInterfaces(each, loader, interfaces);
-            }
+            Set<Class<?>> interfaces = interfacesOf(type, loader);
             if (Connection.class.isAssignableFrom(type)) {
                 interfaces.add(DriverConnections.Observed.class);
             }
@@ -51,6 +48,15 @@ final class DriverProxies {
     };
 
     private DriverProxies() {}
+
+    /** Returns the interfaces of a class that a class of the given loader can implement. */
+    static Set<Class<?>> interfacesOf(Class<?> type, ClassLoader loader) {
+        Set<Class<?>> interfaces = new LinkedHashSet<>();
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            addInterfaces(each, loader, interfaces);
+        }
+        return interfaces;
+    }
 
     private static void addInterfaces(Class<?> type, ClassLoader loader, Set<Class<?>> found) {
         for (Class<?> each : type.getInterfaces()) {

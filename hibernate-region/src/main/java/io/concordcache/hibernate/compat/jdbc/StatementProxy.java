@@ -11,13 +11,14 @@ import java.sql.Statement;
 import java.sql.Types;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the calls of a statement to its advice, and records its parameters. Only updatable results are wrapped. */
-final class StatementProxy implements InvocationHandler {
+/** Passes the calls of a statement to its advice, and records its parameters. */
+final class StatementProxy implements InvocationHandler, ResultSetProxy.Owner {
     private final Statement target;
     private final Connection connection;
     private final ConnectionAdvice connectionAdvice;
     private final StatementAdvice advice;
     private final Parameters parameters;
+    private @Nullable Statement proxy;
 
     StatementProxy(Statement target, Connection connection, ConnectionAdvice connectionAdvice, StatementAdvice advice) {
         this.target = target;
@@ -35,8 +36,11 @@ final class StatementProxy implements InvocationHandler {
         parameters = outer.parameters;
     }
 
-    Object proxy() {
-        return DriverProxies.of(target, this);
+    Statement proxy() {
+        if (proxy == null) {
+            proxy = (Statement) DriverProxies.of(target, this);
+        }
+        return proxy;
     }
 
     @Override
@@ -49,10 +53,10 @@ final class StatementProxy implements InvocationHandler {
                         arguments == null && name.equals("executeQuery") && target instanceof PreparedStatement prepared
                                 ? prepared::executeQuery
                                 : DriverProxies.call(target, method, arguments); // a direct call is measurably faster
-                return observeRows(proxy, advice.execute(sqlOf(arguments), parameters, call));
+                return observeRows(advice.execute(sqlOf(arguments), parameters, call));
             }
-            case "getResultSet" -> {
-                return observeRows(proxy, DriverProxies.forward(target, method, arguments));
+            case "getResultSet", "getGeneratedKeys" -> {
+                return observeRows(DriverProxies.forward(target, method, arguments));
             }
             case "executeBatch", "executeLargeBatch" -> {
                 return advice.executeBatch(DriverProxies.call(target, method, arguments));
@@ -131,19 +135,17 @@ final class StatementProxy implements InvocationHandler {
         return inner;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
-    private @Nullable Object observeRows(Object statement, @Nullable Object result) throws SQLException {
-        if (!(result instanceof ResultSet rows) || target.getResultSetConcurrency() != ResultSet.CONCUR_UPDATABLE) {
-            return result;
-        }
-        return DriverProxies.of(rows, (proxy, method, arguments) -> switch (method.getName()) {
-            case "updateRow", "insertRow", "deleteRow" -> {
-                advice.changeRow(DriverProxies.call(rows, method, arguments));
-                yield null;
-            }
-            case "getStatement" -> statement;
-            case "equals" -> proxy == arguments[0];
-            default -> DriverProxies.forward(rows, method, arguments);
-        });
+    private @Nullable Object observeRows(@Nullable Object result) {
+        return result instanceof ResultSet rows ? ResultSetClasses.newProxy(rows, this) : result;
+    }
+
+    @Override
+    public Statement statementOf(ResultSet rows) {
+        return proxy();
+    }
+
+    @Override
+    public void changeRow(DriverCall call) throws SQLException {
+        advice.changeRow(call);
     }
 }
