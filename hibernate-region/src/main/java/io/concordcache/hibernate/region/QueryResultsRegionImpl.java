@@ -109,16 +109,14 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 && schema.views().keySet().stream().map(SqlNames::normalize).noneMatch(name::equals);
     }
 
-    private static String sqlOf(SharedSessionContractImplementor session) {
-        return Objects.requireNonNull(TransactionSync.of(session).reads().query())
-                .statement()
-                .getSqlString();
+    /** The session must not bypass the region. */
+    private static SessionReads.Query queryOf(SharedSessionContractImplementor session) {
+        return Objects.requireNonNull(TransactionSync.of(session).reads().query());
     }
 
-    /** Hibernate's key is ignored, because queries with different rows can share it. The session must not bypass the region. */
-    private static Bytes key(SharedSessionContractImplementor session) {
-        SessionReads.Query query = TransactionSync.of(session).reads().query();
-        return Objects.requireNonNull(query == null ? null : query.key());
+    /** Hibernate's key is ignored, because queries with different rows can share it. */
+    private static Bytes keyOf(SessionReads.Query query) {
+        return Objects.requireNonNull(query.key());
     }
 
     @Override
@@ -129,7 +127,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }
-        if (!context().rewrites().allowHit(session, sqlOf(session))) {
+        SessionReads.Query query = queryOf(session);
+        if (!context().rewrites().allowHit(session, query.statement().getSqlString())) {
             lookups.miss(MissReason.BYPASSED_VISIBILITY);
             return null;
         }
@@ -137,13 +136,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(MissReason.BYPASSED_OUTBOX_LEASE);
             return null;
         }
-        Bytes name = key(session);
+        Bytes name = keyOf(query);
         boolean isLocal = prepareRead(name);
-        SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (writer().isLoadedByOthers(name)) {
-            if (query != null) {
-                query.omitResult(); // or each put would cause the misses that send the next
-            }
+            query.omitResult(); // or each put would cause the misses that send the next
             lookups.miss(MissReason.ABSENT);
             return null;
         }
@@ -159,26 +155,24 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
-        if (!(result instanceof MissReason)
-                && query != null
-                && fixSnapshot(result, query, session) instanceof MissReason reason) {
+        if (!(result instanceof MissReason) && fixSnapshot(result, query, session) instanceof MissReason reason) {
             lookups.miss(reason);
             return null;
         }
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {
             lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
-            if (query != null && result == MissReason.TOO_LARGE) {
+            if (result == MissReason.TOO_LARGE) {
                 query.snapshots().disable();
-            } else if (query != null && isLarge(result) && isUpToDate(result, query, session)) {
+            } else if (isLarge(result) && isUpToDate(result, query, session)) {
                 query.setRefusedResult(result);
             }
             return null;
         }
-        if (query != null && hasFurtherSpaces(query) && !isUpToDate(result, query, session)) {
+        if (hasFurtherSpaces(query) && !isUpToDate(result, query, session)) {
             lookups.miss(query.staleReason());
             return null;
         }
-        if (sampler != null && query != null && sampler.isDue(lookups)) {
+        if (sampler != null && sampler.isDue(lookups)) {
             if (!isUpToDate(result, query, session)) {
                 lookups.miss(query.staleReason());
                 return null;
@@ -189,17 +183,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             }
         }
         TransactionSync.of(session).origin().onUnofferedRows();
-        if (query == null) {
-            lookups.hit(isLocal);
-        } else {
-            query.setServedResultTime(QueryCacheInternals.timestamp(result));
-            query.setOnEnd(() -> lookups.hit(isLocal)); // unless Hibernate finds the result stale, and replaces it
-        }
+        query.setServedResultTime(QueryCacheInternals.timestamp(result));
+        query.setOnEnd(() -> lookups.hit(isLocal)); // unless Hibernate finds the result stale, and replaces it
         return result;
     }
 
-    /**
-     * Caches a result without waiting. If the transaction has changed other tables, that happens after its commit. */
+    /** Caches a result without waiting. If the transaction has changed other tables, that happens after its commit. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
@@ -214,22 +203,23 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return;
         }
         boolean hasChanges = TransactionSync.of(session).pending().exist();
-        if (bypassReason(session) != null
+        if (query == null
+                || bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
                 || TransactionSync.of(session).loadTimestamp() == Stamp.ZERO
                 || mayShowUncommitted(query, session)
                 || !context().freshness().allowsLoadOfSpaces(TimestampsRegionImpl.tablesOf(query), session)) {
             return;
         }
-        if (query != null && query.isResultOmitted()) {
-            var _ = writer().joinPending(key(session));
+        if (query.isResultOmitted()) {
+            var _ = writer().joinPending(keyOf(query));
             return;
         }
-        if (query != null && hasSameRows(query.refusedResult(), rows)) {
+        if (hasSameRows(query.refusedResult(), rows)) {
             return;
         }
-        Bytes name = key(session);
-        boolean isComplete = query == null || query.snapshots().isComplete();
+        Bytes name = keyOf(query);
+        boolean isComplete = query.snapshots().isComplete();
         if (writer().encoder().wasTooLarge(name) && (writer().encoder().skips(name, value) || !isComplete)) {
             writer().discard(name);
             return;
@@ -243,22 +233,17 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             BooleanSupplier send = () -> writer().offerResult(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
-            Runnable store = () -> {
+            // Hibernate also offers the first rows of a query that fails.
+            query.setOnSuccess(() -> {
                 var _ = (TransactionSync.of(session).mayReadOwnChanges()
                                 || context().settings().sqlChanges().isEnabled())
                         ? TransactionSync.of(session).sendAfterCommit(bytes, send)
                         : send.getAsBoolean();
-            };
-            if (query == null) {
-                store.run();
-            } else {
-                query.setOnSuccess(store); // Hibernate also offers the first rows of a query that fails
-            }
+            });
         }
     }
 
-    private static boolean mayShowUncommitted(
-            SessionReads.@Nullable Query query, SharedSessionContractImplementor session) {
+    private static boolean mayShowUncommitted(SessionReads.Query query, SharedSessionContractImplementor session) {
         return session.getFactory().getCache().getTimestampsCache().getRegion()
                         instanceof TimestampsRegionImpl timestamps
                 && TimestampsRegionImpl.spacesOf(query).stream().anyMatch(timestamps::isUncommitted);
@@ -294,8 +279,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
     }
 
-    private static boolean readsUnchangedTables(
-            SharedSessionContractImplementor session, SessionReads.@Nullable Query query) {
+    private static boolean readsUnchangedTables(SharedSessionContractImplementor session, SessionReads.Query query) {
         List<Bytes> spaces = TimestampsRegionImpl.spacesOf(query);
         return session.isTransactionInProgress()
                 && !spaces.isEmpty()
