@@ -2,6 +2,7 @@ package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.conversion.RowRecord;
+import io.concordcache.hibernate.compat.event.AbsentTargets;
 import io.concordcache.hibernate.compat.jdbc.ProviderDecorator;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.reflect.Coupling;
@@ -217,6 +218,7 @@ public final class ServiceDecorators {
                     Runnable after = listener.beforeStatement(context, statement, parameters);
                     if (invocation.method().getDeclaringClass() == JdbcSelectExecutor.class) {
                         ConnectionObserver.beforeSelect(statement, context);
+                        AbsentTargets.repairAfter(context);
                     }
                     Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {

@@ -89,6 +89,7 @@ abstract class MissingRowsContract {
 
     private Deployment deployment;
     private String url;
+    private int batchSize;
     private SessionFactory plain;
     private SessionFactory node;
     private SessionFactory writer;
@@ -118,10 +119,21 @@ abstract class MissingRowsContract {
     @AfterEach
     void close() {
         Stream.of(node, writer, plain).forEach(SessionFactory::close);
+        batchSize = 0;
     }
 
     @Test
     void aTargetIsDeletedAndInserted() throws SQLException {
+        createSchema();
+        dropConstraints();
+        openNodes("full");
+
+        compare(List.of(Read.values()));
+    }
+
+    @Test
+    void targetsAreFetchedInBatches() throws SQLException {
+        batchSize = 16;
         createSchema();
         dropConstraints();
         openNodes("full");
@@ -201,7 +213,7 @@ abstract class MissingRowsContract {
 
     final void createSchema() {
         url = createDatabase();
-        Map<String, Object> settings = new HashMap<>(Map.of("hibernate.connection.url", url));
+        Map<String, Object> settings = commonSettings();
         settings.put("hibernate.hbm2ddl.auto", "create-only");
         settings.put("hibernate.cache.use_second_level_cache", "false");
         settings.put("hibernate.cache.use_query_cache", "false");
@@ -230,13 +242,17 @@ abstract class MissingRowsContract {
     }
 
     final void openNodes(String queryLayout) {
-        Map<String, Object> settings = new HashMap<>(Map.of("hibernate.connection.url", url));
+        Map<String, Object> settings = commonSettings();
         settings.put("hibernate.hbm2ddl.auto", "none");
         settings.put("jakarta.persistence.sharedCache.mode", "ALL");
         settings.put("hibernate.cache.query_cache_layout", queryLayout);
         List<SessionFactory> nodes = deployment.open(settings, ENTITIES);
         node = nodes.get(0);
         writer = nodes.get(1);
+    }
+
+    private Map<String, Object> commonSettings() {
+        return new HashMap<>(Map.of("hibernate.connection.url", url, "hibernate.default_batch_fetch_size", batchSize));
     }
 
     final void sql(String... statements) {

@@ -4,7 +4,6 @@ import io.concordcache.hibernate.compat.reflect.Coupling;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
@@ -18,7 +17,6 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
 import org.hibernate.proxy.LazyInitializer;
 import org.hibernate.type.ComponentType;
-import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 
 /** Gives a cached entity what Hibernate gives only to one that is loaded without a cache. Thread-safe. */
@@ -71,7 +69,9 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
                 && Coupling.COLLECTION_READ_ONLY.exists()) {
             makeCollectionsReadOnly(persister.getPropertyTypes(), persister.getValues(entity), entities);
         }
-        dropProxiesOfAbsentRows(entity, entry, session);
+        if (hasSeenAbsent) {
+            new AbsentTargets(absent::contains).repair(persister, entity, entry.getLoadedState());
+        }
     }
 
     private static void makeCollectionsReadOnly(Type[] types, Object[] values, PersistenceContext entities) {
@@ -83,28 +83,6 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
             } else if (types[i] instanceof ComponentType embeddable
                     && embeddable.getReturnedClass().isInstance(values[i])) {
                 makeCollectionsReadOnly(embeddable.getSubtypes(), embeddable.getPropertyValues(values[i]), entities);
-            }
-        }
-    }
-
-    /** With batch fetching, Hibernate gives a cached entity a proxy before it knows whether an optional target exists. */
-    private void dropProxiesOfAbsentRows(Object entity, EntityEntry entry, EventSource session) {
-        EntityPersister persister = entry.getPersister();
-        Type[] types = persister.getPropertyTypes();
-        for (int i = 0; i < types.length; i++) {
-            if (types[i] instanceof EntityType reference
-                    && reference.isNullable()
-                    && reference
-                            .getAssociatedEntityPersister(session.getFactory())
-                            .isBatchLoadable()
-                    && Hibernate.isPropertyInitialized(entity, persister.getPropertyNames()[i])) {
-                LazyInitializer proxy = HibernateProxy.extractLazyInitializer(persister.getValue(entity, i));
-                if (proxy != null && proxy.isUninitialized() && absent.contains(proxy)) {
-                    persister.setValue(entity, i, null);
-                    if (entry.getLoadedState() != null) {
-                        entry.getLoadedState()[i] = null;
-                    }
-                }
             }
         }
     }
