@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
@@ -206,6 +207,16 @@ public class ForwardingStore implements CacheStore {
     @Override
     public long rollbacks() {
         return store.rollbacks();
+    }
+
+    @Override
+    public long recoveries() {
+        return store.recoveries();
+    }
+
+    @Override
+    public Map<Long, CacheStore> addedShards() {
+        return store.addedShards();
     }
 
     @Override

@@ -29,9 +29,7 @@ final class OutagePolicy {
     /** Reads a value within the read timeout, if there is one. */
     @SuppressWarnings("unchecked") // it is that cache's value
     <K, V> @Nullable V lookUp(Cache<K, V> cache, K key) {
-        return readTimeout == null
-                ? cache.get(key)
-                : (V) Providers.access(cache).get(key, readTimeout);
+        return (V) Providers.access(cache).get(key, readTimeout);
     }
 
     CacheTarget.OnUnstorable onUnstorable() {

@@ -123,7 +123,7 @@ public final class AnnotationSupport {
                 () -> components.client.isAbsentSince(keyBytes, stamp));
     }
 
-    /** Like {@link ConcordCache#get(Object, Function)}, but never runs this loader in the background. */
+    /** Like {@link ConcordCache#get(Object, Function)} with the lookup of {@link #get}, but never runs this loader in the background. */
     public @Nullable Object getOrLoad(Object key, Supplier<@Nullable Object> loader) {
         return getOrLoad(key, null, loader);
     }
@@ -132,16 +132,25 @@ public final class AnnotationSupport {
     public @Nullable Object getOrLoad(Object key, @Nullable Duration readTimeout, Supplier<@Nullable Object> loader) {
         ReadDeadline deadline = manager().readDeadline(readTimeout);
         return cache.<@Nullable Object>traced(
-                "get", () -> cache.getOrLoad(key, components.refreshByLoader, deadline, missed -> loader.get()));
+                "get", () -> cache.getOrLoad(key, cache.results, deadline, missed -> loader.get()));
     }
 
     /**
-     * Like {@link ConcordCache#get(Object)}, but fails as in an outage if a cluster is slow.
+     * Like {@link ConcordCache#get(Object)}, but misses an entry that may have returned with a restore or a rollback.
      *
-     * @param readTimeout zero to adapt it to the usual response time
+     * @param readTimeout makes the read fail as in an outage if a cluster is slower; zero adapts it to the usual response time
      */
-    public @Nullable Object get(Object key, Duration readTimeout) {
-        return cache.read(key, null, manager().readDeadline(readTimeout));
+    public @Nullable Object get(Object key, @Nullable Duration readTimeout) {
+        return cache.read(
+                key, null, cache.results, readTimeout == null ? null : manager().readDeadline(readTimeout));
+    }
+
+    /** Like {@link #get}, but counts as no access, and calls no loader. */
+    public @Nullable Object peek(Object key) {
+        return cache.getVersioned(key)
+                .filter(entry -> cache.results.accepts(components.codec.key(key), entry.version()))
+                .map(Versioned::value)
+                .orElse(null);
     }
 
     /** Returns whether a read timeout has caused this failure, which is then already logged. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The {@link CacheAccess} for Concord's caches. */
 record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport support) implements CacheAccess {
     @Override
-    public @Nullable Object get(Object key, Duration readTimeout) {
+    public @Nullable Object get(Object key, @Nullable Duration readTimeout) {
         return support.get(key, readTimeout);
     }
 

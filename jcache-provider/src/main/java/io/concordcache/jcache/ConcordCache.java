@@ -87,6 +87,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     private final EventDispatcher<K, V> events;
     private final CacheStatistics statistics;
 
+    /** The hit listener for the lookups of annotated methods. */
+    final ResultFilter<K> results;
+
     ConcordCache(
             ConcordCacheManager manager,
             CacheInfo info,
@@ -101,6 +104,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         writes = components.writes;
         events = components.events;
         statistics = components.statistics;
+        results = new ResultFilter<>(
+                manager.node().store(),
+                DefinitionPoller.of(manager.node()).resultFloors(),
+                components.client,
+                info,
+                components.refreshByLoader);
     }
 
     /** Creates a cache without components, for {@link ForwardingCache}. */
@@ -115,6 +124,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         writes = null;
         events = null;
         statistics = null;
+        results = null;
     }
 
     /** Returns the components behind this facade. */
@@ -148,22 +158,20 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V get(K key) {
-        return read(key, null, null);
+        return read(key, null, components.refreshByLoader, null);
     }
 
     /** Like {@link #get(Object)}, but with the given consistency level instead of the cache's default. */
     @SuppressWarnings("NullAway") // null for no value, as above
     public V get(K key, ReadLevel level) {
-        return read(key, level, null);
+        return read(key, level, components.refreshByLoader, null);
     }
 
     @Nullable
-    V read(K key, @Nullable ReadLevel level, @Nullable ReadDeadline deadline) {
+    V read(K key, @Nullable ReadLevel level, ReadPath.@Nullable HitListener<K> hits, @Nullable ReadDeadline deadline) {
         checkOpen(key);
         long started = statistics.start();
-        V value = deadline == null
-                ? reads.find(key, level, components.refreshByLoader)
-                : reads.findWithin(deadline, key, level, components.refreshByLoader);
+        V value = deadline == null ? reads.find(key, level, hits) : reads.findWithin(deadline, key, level, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
                 ? events.<@Nullable V>awaitingListeners(key, () -> components.loads.readThrough(key))
@@ -172,10 +180,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     /** Returns the value from the near cache and counts a hit, or returns null without side effects. */
     @Nullable
-    V readNear(K key, @Nullable ReadLevel level) {
+    V readNear(K key, @Nullable ReadLevel level, ReadPath.@Nullable HitListener<K> hits) {
         checkOpen(key);
         long started = statistics.start();
-        V value = reads.near(key, level, components.refreshByLoader);
+        V value = reads.near(key, level, hits);
         if (value != null) {
             statistics.read(1, 0, started);
         }

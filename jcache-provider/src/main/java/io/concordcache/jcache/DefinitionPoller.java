@@ -4,6 +4,7 @@ import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.node.DetachedContext;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.definition.Definitions;
@@ -35,6 +36,7 @@ final class DefinitionPoller {
     private static final int POLLS_PER_LISTING = 15;
 
     private final CacheStore store;
+    private final ResultFloors resultFloors;
     /**
      * Weak, because a manager may be abandoned without being closed. This and the following fields are guarded by this.
      */
@@ -58,6 +60,15 @@ final class DefinitionPoller {
 
     DefinitionPoller(CacheStore store) {
         this.store = store;
+        this.resultFloors = new ResultFloors(store);
+    }
+
+    static DefinitionPoller of(NodeRegistry.Node node) {
+        return node.shared(DefinitionPoller.class, () -> new DefinitionPoller(node.store()));
+    }
+
+    ResultFloors resultFloors() {
+        return resultFloors;
     }
 
     /** Records the definition of a cache that is about to be opened or changed, as the baseline for logging changes. */
@@ -76,10 +87,14 @@ final class DefinitionPoller {
         }
     }
 
-    synchronized void remove(ConcordCacheManager manager) {
-        managers.remove(manager);
-        if (managers.isEmpty()) {
-            LockSupport.unpark(thread);
+    /** Blocks if a rollback is not recorded yet, because this node may be the only one that has detected it. */
+    void remove(ConcordCacheManager manager) {
+        resultFloors.raiseAll();
+        synchronized (this) {
+            managers.remove(manager);
+            if (managers.isEmpty()) {
+                LockSupport.unpark(thread);
+            }
         }
     }
 
@@ -89,6 +104,7 @@ final class DefinitionPoller {
             if (polls % POLLS_PER_LISTING == 0 || !isUnchanged()) {
                 poll();
             }
+            resultFloors.raiseAll();
         }
     }
 

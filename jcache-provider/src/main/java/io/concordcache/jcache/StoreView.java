@@ -34,6 +34,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -425,6 +426,16 @@ final class StoreView implements InstrumentedStore {
     @Override
     public long rollbacks() {
         return store.rollbacks();
+    }
+
+    @Override
+    public long recoveries() {
+        return store.recoveries();
+    }
+
+    @Override
+    public Map<Long, CacheStore> addedShards() {
+        return store.addedShards();
     }
 
     @Override

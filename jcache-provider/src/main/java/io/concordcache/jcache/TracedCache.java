@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.ReadLevel;
@@ -76,9 +77,9 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
 
     @Override
     @Nullable
-    V read(K key, @Nullable ReadLevel level, @Nullable ReadDeadline deadline) {
-        V near = readNear(key, level);
-        return near != null ? near : this.<@Nullable V>traced("get", () -> super.read(key, level, deadline));
+    V read(K key, @Nullable ReadLevel level, ReadPath.@Nullable HitListener<K> hits, @Nullable ReadDeadline deadline) {
+        V near = readNear(key, level, hits);
+        return near != null ? near : this.<@Nullable V>traced("get", () -> super.read(key, level, hits, deadline));
     }
 
     @Override

@@ -85,8 +85,8 @@ public interface CacheAccess {
 
     Cache<Object, Object> cache();
 
-    /** Reads a value, and fails as in an outage if Concord's cluster is slower than the timeout. Zero adapts it to the usual response time. */
-    default @Nullable Object get(Object key, Duration readTimeout) {
+    /** Looks up a method's result, and fails as in an outage if Concord's cluster is slower than a timeout. Zero adapts it to the usual response time. */
+    default @Nullable Object get(Object key, @Nullable Duration readTimeout) {
         return cache().get(key);
     }
 

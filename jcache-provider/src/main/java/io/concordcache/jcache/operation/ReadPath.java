@@ -43,6 +43,14 @@ public final class ReadPath<K, V> {
     /** Notified of each entry that a read finds. */
     public interface HitListener<K> {
         void hit(K key, Bytes bytes, long version);
+
+        /** Returns false if the entry is to count as a miss. Only reads of one key ask, before {@link #hit}. May block. */
+        default boolean accepts(Bytes key, long version) {
+            return true;
+        }
+
+        /** Follows a read of one key that has found no entry. May block. */
+        default void miss() {}
     }
 
     /** Returns whether read-through is enabled. */
@@ -61,7 +69,7 @@ public final class ReadPath<K, V> {
         NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
         if (near != null && slot != null && (hasOneName(slot) || areOtherNamesAbsent(slot, level))) {
             V value = current(near, slot, level);
-            if (value != null) {
+            if (value != null && accepts(hits, slot.key(), slot.version())) {
                 notifyHit(hits, key, slot.key(), slot.version());
                 access.awaitIfUrgent(slot.key());
                 return value;
@@ -115,7 +123,10 @@ public final class ReadPath<K, V> {
 
     private @Nullable V found(
             K key, NearCache.Lookup<V> lookup, long revision, @Nullable Entry entry, @Nullable HitListener<K> hits) {
-        if (entry != null) {
+        if (entry == null && hits != null) {
+            hits.miss();
+        }
+        if (entry != null && accepts(hits, lookup.bytes(), entry.version())) {
             notifyHit(hits, key, lookup.bytes(), entry.version());
             V value = accessed(lookup, revision, entry);
             access.awaitIfUrgent(lookup.bytes());
@@ -175,16 +186,20 @@ public final class ReadPath<K, V> {
             return null;
         }
         V value = current(near, slot, level);
-        if (value != null) {
+        if (value != null && accepts(hits, slot.key(), slot.version())) {
             notifyHit(hits, key, slot.key(), slot.version());
             return value;
         }
         Entry copy = client.copy(slot.key(), level);
-        if (copy == null) {
+        if (copy == null || !accepts(hits, slot.key(), copy.version())) {
             return null;
         }
         notifyHit(hits, key, slot.key(), copy.version());
         return accessed(new NearCache.Lookup<>(id, slot, slot.key(), slot.forms()), EntryReader.NO_REVISION, copy);
+    }
+
+    static boolean accepts(@Nullable HitListener<?> hits, Bytes key, long version) {
+        return hits == null || hits.accepts(key, version);
     }
 
     private void notifyHit(@Nullable HitListener<K> hits, K key, Bytes bytes, long version) {

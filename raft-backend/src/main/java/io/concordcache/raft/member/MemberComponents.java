@@ -426,7 +426,7 @@ final class MemberComponents {
                 .stream().filter(member -> !member.address().equals(self)).toList();
     }
 
-    private ClusterId clusterId() {
+    ClusterId clusterId() {
         return identity == null ? ClusterId.NONE : identity.clusterId();
     }
 

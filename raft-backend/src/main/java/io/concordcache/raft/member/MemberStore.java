@@ -410,6 +410,11 @@ public final class MemberStore implements InstrumentedStore {
     }
 
     @Override
+    public long recoveries() {
+        return latest().clusterId().epoch();
+    }
+
+    @Override
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
         return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore);
     }

@@ -4,7 +4,6 @@ import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
-import io.concordcache.jcache.Versioned;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ReadMark;
@@ -140,22 +139,23 @@ final class SpringCache extends JCacheCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return lookup(key, transaction(), null);
+        return lookup(key, transaction());
     }
 
-    private @Nullable Object lookup(
-            Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
+    private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction) {
         CacheTransaction.Lookup own = ownChange(key, transaction);
-        return own == null
-                ? cache.<@Nullable Object>call(opened -> readTimeout == null
-                        ? inspect(opened).get(key)
-                        : new AnnotationSupport(inspect(opened)).get(key, readTimeout))
-                : own.value();
+        return own == null ? cache.<@Nullable Object>call(opened -> opened.get(key)) : own.value();
     }
 
+    /** The lookup of a caller that can compute the value. */
     @Nullable
     ValueWrapper find(Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
-        return toValueWrapper(lookup(key, transaction, readTimeout));
+        CacheTransaction.Lookup own = ownChange(key, transaction);
+        return toValueWrapper(
+                own == null
+                        ? cache.<@Nullable Object>call(
+                                opened -> new AnnotationSupport(inspect(opened)).get(key, readTimeout))
+                        : own.value());
     }
 
     /** As {@link #find} after a miss, which it does not count again. */
@@ -163,9 +163,7 @@ final class SpringCache extends JCacheCache {
     ValueWrapper peek(Object key, @Nullable CacheTransaction transaction) {
         return ownChange(key, transaction) != null
                 ? null
-                : toValueWrapper(cache.call(opened -> opened.getVersioned(key))
-                        .map(Versioned::value)
-                        .orElse(null));
+                : toValueWrapper(cache.<@Nullable Object>call(opened -> new AnnotationSupport(opened).peek(key)));
     }
 
     /** Begins a load; blocks only to open the cache. */
@@ -231,7 +229,8 @@ final class SpringCache extends JCacheCache {
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
                 pool(),
-                () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
+                () -> CompletableFuture.<@Nullable Object>completedFuture(
+                        retrieved(toValueWrapper(lookup(key, transaction)))));
     }
 
     /** Returns the key for a lookup on another thread. Does not block. */

@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCache;
-import io.concordcache.jcache.Versioned;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import java.time.Duration;
@@ -98,7 +97,7 @@ final class SynchronizedLoad {
 
     private @Nullable Object afterCommit() {
         var _ = request.awaitCommit();
-        return opened.getVersioned(request.key()).map(Versioned::value).orElse(null);
+        return new AnnotationSupport(opened).peek(request.key());
     }
 
     private Object load(GuardedLoad load) {

@@ -10,6 +10,7 @@ import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,14 @@ public final class Cluster implements AutoCloseable {
     /** Deletes the data of all members, which must be stopped. */
     void wipe() {
         cluster.wipe();
+    }
+
+    Path directory(int index) {
+        return cluster.directory(members.get(index).name());
+    }
+
+    Member address(int index) {
+        return members.get(index);
     }
 
     /** Waits until it serves. */

@@ -341,10 +341,11 @@ class RecoveryTest {
 
         Backup.restore(operator.store(), file, progress -> {});
 
+        assertThat(application.cache("values").get("restored", String.class)).isEqualTo("from the backup");
         for (Style style : ONE_PER_CACHE) {
             assertThat(application.read(style, "restored", "loaded"))
                     .as("%s", style)
-                    .isEqualTo("from the backup");
+                    .isEqualTo("loaded");
             application.awaitHit(style);
         }
     }

@@ -50,6 +50,10 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     private final ClientComponents components;
     private final ClientLifecycle lifecycle;
     private final ServerPool servers;
+
+    /** A generation of the log whose reset is complete. It spares {@link #rollbacks} a lock, because hits call it. */
+    private volatile long resetGeneration;
+
     private final RemoteReader reads;
 
     private ClientStore(ClientComponents components) {
@@ -283,7 +287,17 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
 
     @Override
     public long rollbacks() {
-        return servers.logGeneration();
+        long generation = resetGeneration;
+        if (generation != servers.log().newestGeneration()) {
+            generation = servers.logGeneration();
+            resetGeneration = generation;
+        }
+        return generation;
+    }
+
+    @Override
+    public long recoveries() {
+        return servers.log().clusterId().epoch();
     }
 
     @Override

@@ -109,7 +109,7 @@ final class LogTracker implements LinkHistory.Listener {
     private void forgetLog() {
         LOG.warn(
                 "The members {} have restarted with an older state, and lost their newest writes;"
-                        + " removed entries may be back, so clear the caches that mirror a database",
+                        + " removed entries may be back, so clear the Hibernate regions, and the caches that your own code fills from a database",
                 members.get());
         configurationIndex = -1;
         onNewLog.run();
@@ -147,6 +147,11 @@ final class LogTracker implements LinkHistory.Listener {
     }
 
     synchronized long generation() {
+        return rollbacks.count();
+    }
+
+    /** Like {@link #generation}, but does not wait for the reset that begins a generation. */
+    long newestGeneration() {
         return rollbacks.count();
     }
 

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
@@ -254,8 +255,8 @@ public final class Backup {
 
     /**
      * Creates the caches of a backup and writes their entries. Entries keep their expiry time but get new versions;
-     * client state, such as locks, is not restored. Applications may use the store concurrently and see partly restored
-     * caches.
+     * client state, such as locks, is not restored. Annotated methods do not use the restored entries, which may have been evicted since.
+     * Applications may use the store concurrently and see partly restored caches.
      *
      * @param progress receives the number of entries restored so far
      * @throws BackupException if the file is not a valid backup or one of its caches exists in the store, in which case
@@ -301,10 +302,17 @@ public final class Backup {
     private static Restored fill(Path file, Contents contents, CacheRestorer restorer) {
         try {
             var _ = read(file, restorer);
-            restorer.flush();
+            restorer.completeCache();
             return new Restored(
                     restorer.caches(), restorer.entries(), restorer.expired(), restorer.leftOut(), restorer.evicted());
         } catch (StoreException | CacheRestorer.ConflictException e) {
+            if (e instanceof CacheRestorer.ConflictException || e instanceof RequestRejectedException) {
+                try {
+                    restorer.seal();
+                } catch (StoreException notSealed) {
+                    e.addSuppressed(notSealed);
+                }
+            }
             throw new BackupException(
                     "only " + restorer.entries() + " of " + contents.totalEntries()
                             + " entries were restored from " + file + ": " + e.getMessage() + "; retry with "

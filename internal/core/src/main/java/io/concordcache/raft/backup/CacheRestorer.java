@@ -11,10 +11,12 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.ResultFloor;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.definition.CacheProperty;
 import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.ResultFloorChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +67,11 @@ final class CacheRestorer extends BackupVisitor {
     private final List<Command.Write> batch = new ArrayList<>();
     private final EvictionCounter evictions = new EvictionCounter();
     private int batchBytes;
+
+    /** The cache whose {@link ResultFloor} is waiting for the version of its last entry; null if there is none. */
+    private @Nullable String unsealed;
+
+    private long newestVersion;
     private long entries;
     private long expired;
 
@@ -103,7 +110,7 @@ final class CacheRestorer extends BackupVisitor {
 
     @Override
     public void cache(CacheInfo info) {
-        flush();
+        completeCache();
         String name = info.definition().name();
         if (Amendment.of(info.definition()) != null) {
             return;
@@ -115,6 +122,8 @@ final class CacheRestorer extends BackupVisitor {
         long id = emptyCache(restorable(info));
         idsInStore.put(info.id(), id);
         namesInStore.put(id, name);
+        unsealed = CacheDefinition.mayHoldResults(name) ? name : null;
+        newestVersion = 0;
         if (inForce.getOrDefault(info.id(), info.definition()).isBounded()) {
             evictions.watch(id);
         }
@@ -129,7 +138,7 @@ final class CacheRestorer extends BackupVisitor {
         CacheDefinition wanted = Amendment.plain(inForce.getOrDefault(saved.id(), saved.definition()));
         CacheInfo incompatible = null;
         for (int i = 0; i < CREATE_ATTEMPTS; i++) {
-            Outcome created = create(saved.definition(), incompatible);
+            Outcome created = create(restoring(saved.definition(), name), incompatible);
             if (created.held()) {
                 amend(saved, created.afterVersion());
                 return created.afterVersion();
@@ -147,11 +156,48 @@ final class CacheRestorer extends BackupVisitor {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
                 var _ = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
+                suspendResults(name);
                 return found.id();
             }
         }
         throw new ConflictException(
                 "applications keep creating the cache '" + name + "' with other types or expiry; stop them");
+    }
+
+    /** Returns a definition or amendment of a cache whose entries annotated methods must not use yet. */
+    private static CacheDefinition restoring(CacheDefinition definition, String cacheName) {
+        return CacheDefinition.mayHoldResults(cacheName)
+                ? Amendment.withResultFloor(definition, ResultFloor.RESTORING)
+                : definition;
+    }
+
+    /** Returns when the annotated methods of running applications would reject a new entry of an existing cache. */
+    private void suspendResults(String name) {
+        if (CacheDefinition.mayHoldResults(name)) {
+            setFloor(name, ResultFloor.RESTORING);
+            long end = System.nanoTime() + ResultFloor.VALIDITY_NANOS;
+            while (end - System.nanoTime() > 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
+        }
+    }
+
+    private void setFloor(String name, ResultFloor floor) {
+        ResultFloorChange.apply(store, name, _ -> floor, "restore");
+    }
+
+    /** Writes the remaining entries of the current cache, and lets annotated methods use those that are stored after them. */
+    void completeCache() {
+        flush();
+        seal();
+    }
+
+    /** Ends the suspension of the current cache's results. No write of the restore may be in flight. */
+    void seal() {
+        if (unsealed != null) {
+            setFloor(unsealed, new ResultFloor(newestVersion, store.recoveries()));
+            unsealed = null;
+        }
     }
 
     /** Pipelines destroy and create; waiting in between would let applications create the cache first. */
@@ -168,7 +214,8 @@ final class CacheRestorer extends BackupVisitor {
     /** Restores amendments before the entries, so that the original, lower bounds do not evict them. */
     private void amend(CacheInfo saved, long id) {
         for (CacheDefinition amendment : amendments.getOrDefault(saved.id(), List.of())) {
-            var _ = store.execute(new ControlCommand.CreateCache(Amendment.moved(amendment, id)));
+            var _ = store.execute(new ControlCommand.CreateCache(
+                    restoring(Amendment.moved(amendment, id), saved.definition().name())));
         }
     }
 
@@ -194,7 +241,7 @@ final class CacheRestorer extends BackupVisitor {
     }
 
     /** Writes the entries that were visited so far. */
-    void flush() {
+    private void flush() {
         if (!batch.isEmpty()) {
             write(batch, System.nanoTime() + LOCK_WAIT.toNanos());
             batch.clear();
@@ -212,6 +259,7 @@ final class CacheRestorer extends BackupVisitor {
             List<Command.Write> locked = new ArrayList<>();
             for (int i = 0; i < outcomes.size(); i++) {
                 Outcome.Status status = outcomes.get(i).status();
+                newestVersion = Math.max(newestVersion, outcomes.get(i).afterVersion());
                 if (status == Outcome.Status.NO_CACHE) {
                     throw new ConflictException(
                             "the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
@@ -250,7 +298,7 @@ final class CacheRestorer extends BackupVisitor {
         return leftOut;
     }
 
-    /** Call after the last {@link #flush}. Reads from the store. */
+    /** Call after the last {@link #completeCache}. Reads from the store. */
     long evicted() {
         return evictions.count(store);
     }

@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
@@ -227,6 +228,16 @@ public interface CacheStore extends AutoCloseable {
      */
     default long rollbacks() {
         return 0;
+    }
+
+    /** Returns how often the cluster has been recovered from quorum loss, as far as the members that served this node know. Does not block. */
+    default long recoveries() {
+        return 0;
+    }
+
+    /** Returns the stores of the shards other than the home shard that this store has connected to, by shard id. Does not block. */
+    default Map<Long, CacheStore> addedShards() {
+        return Map.of();
     }
 
     /**

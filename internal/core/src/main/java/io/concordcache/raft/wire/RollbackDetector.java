@@ -9,6 +9,9 @@ public final class RollbackDetector {
     /** For each rollback, the timestamp of the last operation that it kept. */
     private final List<Long> keptStamps = new ArrayList<>();
 
+    /** The size of that list, for readers that must not wait. */
+    private volatile long count;
+
     private Epochs epochs = Epochs.NONE;
     private long index = -1;
 
@@ -19,7 +22,7 @@ public final class RollbackDetector {
     public synchronized boolean observe(Epochs reported, long reached) {
         boolean isRollback = epochs.differsAt(Math.min(index, reached), reported);
         if (isRollback) {
-            keptStamps.add(epochs.lastSharedStamp(reported));
+            record(epochs.lastSharedStamp(reported));
             abandonedId = epochs.lastId();
         }
         if (isRollback || reached > index) {
@@ -36,18 +39,23 @@ public final class RollbackDetector {
 
     /** Records that a cluster with another id has replaced the known one. */
     public synchronized void onNewCluster() {
-        keptStamps.add(Stamp.ZERO);
+        record(Stamp.ZERO);
         epochs = Epochs.NONE;
         index = -1;
     }
 
     /** Records a rollback whose extent is unknown. If the log has epochs, {@link #observe} finds it. */
     public synchronized void onPossibleLoss() {
-        keptStamps.add(Long.MAX_VALUE);
+        record(Long.MAX_VALUE);
     }
 
-    public synchronized long count() {
-        return keptStamps.size();
+    private void record(long keptStamp) {
+        keptStamps.add(keptStamp);
+        count = keptStamps.size();
+    }
+
+    public long count() {
+        return count;
     }
 
     /** Returns whether an operation was undone that had been applied when {@link #count} had this value. */

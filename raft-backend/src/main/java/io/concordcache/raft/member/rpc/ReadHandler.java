@@ -17,6 +17,7 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.CatalogRequest;
+import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
@@ -57,6 +58,10 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
+        if (mayHideRollback(request)) {
+            consistency.awaitReady(ReadLevel.LINEARIZABLE);
+            consistency.advanceTime();
+        }
         if (request instanceof Request.Read read) {
             return read(read);
         } else if (request instanceof Request.ConditionalRead read) {
@@ -92,6 +97,9 @@ public final class ReadHandler implements MemberService.RequestHandler {
             evictor.recordClientHits(hits);
             return new Response.Done();
         }
+        if (mayHideRollback(request)) {
+            return null;
+        }
         if (request instanceof Request.ConditionalRead read) {
             ReplicaReader.Found found = read.keys().size() > MAX_INLINE_KEYS
                     ? null
@@ -107,6 +115,14 @@ public final class ReadHandler implements MemberService.RequestHandler {
         ReplicaReader.Found all =
                 reads.tryGetAll(read.cacheId(), read.keys(), read.keys().size());
         return all == null ? null : entriesResponse(read, all.entries(), all.index());
+    }
+
+    /** Until the first command after a start, the epochs do not tell a client whether the log is an older copy. */
+    private boolean mayHideRollback(Request request) {
+        return !replica.stateMachine().continuity().isKnown()
+                && replica.state().level() >= Epochs.LEVEL
+                && (request instanceof Request.ConditionalRead
+                        || (request instanceof Request.Read read && read.level() == ReadLevel.LINEARIZABLE));
     }
 
     private Response.Entries read(Request.Read read) {

@@ -29,6 +29,7 @@ public final class Amendment {
     private static final String SAME_RULE = OWN + "same-rule";
     private static final String ASKED = OWN + "asked";
     private static final String ASKED_ATTRIBUTE = OWN + "asked.";
+    private static final String RESULT_FLOOR = OWN + "result-floor";
     private static final String PARTITION_RULE = OWN + "rule";
     private static final String PARTITION_POLICY = OWN + "policy";
 
@@ -175,6 +176,18 @@ public final class Amendment {
         return inForce.attributes().get(BY);
     }
 
+    public static ResultFloor resultFloor(CacheDefinition inForce) {
+        return ResultFloor.parse(inForce.attributes().getOrDefault(RESULT_FLOOR, ""));
+    }
+
+    /** Returns a copy of a definition or an amendment with this floor. */
+    public static CacheDefinition withResultFloor(CacheDefinition definition, ResultFloor floor) {
+        TreeMap<String, String> attributes = new TreeMap<>(definition.attributes());
+        attributes.compute(RESULT_FLOOR, (_, _) -> floor.equals(ResultFloor.NONE) ? null : floor.format());
+        return new CacheDefinition(
+                definition.name(), definition.expiry(), definition.maxEntries(), definition.maxBytes(), attributes);
+    }
+
     /** Returns the ids of a cache's amendments, newest first. */
     public static List<Long> ids(CacheDefinition inForce) {
         List<Long> ids = new ArrayList<>();
@@ -245,7 +258,9 @@ public final class Amendment {
         attributes.put(CACHE_ID, String.valueOf(now.id()));
         attributes.put(NUMBER, String.valueOf(number));
         attributes.put(BY, by);
-        return new CacheDefinition(
-                name(name, number, now.id()), next.expiry(), next.maxEntries(), next.maxBytes(), attributes);
+        return withResultFloor(
+                new CacheDefinition(
+                        name(name, number, now.id()), next.expiry(), next.maxEntries(), next.maxBytes(), attributes),
+                resultFloor(now.definition()));
     }
 }

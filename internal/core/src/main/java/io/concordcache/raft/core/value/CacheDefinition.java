@@ -70,6 +70,11 @@ public record CacheDefinition(
         return name.equals(FLAGS) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
     }
 
+    /** Returns false if annotated methods cannot use a cache of this name. */
+    public static boolean mayHoldResults(String name) {
+        return !isRegion(name) && !isReserved(name);
+    }
+
     /** Returns the name of the cache that holds a Hibernate region. */
     public static String nameOfRegion(String qualifiedRegionName) {
         return REGION_PREFIX + qualifiedRegionName;

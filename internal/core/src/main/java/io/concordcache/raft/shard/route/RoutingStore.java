@@ -473,6 +473,16 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
     }
 
     @Override
+    public long recoveries() {
+        return home.recoveries();
+    }
+
+    @Override
+    public Map<Long, CacheStore> addedShards() {
+        return directory.addedStores();
+    }
+
+    @Override
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
         return remaining.stream().noneMatch(info -> info.id() == cacheId) // the other shards may restore it
                 && home.checkLost(cacheId, rollbacksBefore, remaining);

@@ -43,6 +43,7 @@ public final class ShardDirectory implements AutoCloseable {
     private final ShardConnection home;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile List<ShardConnection> connections;
+    private volatile Map<Long, CacheStore> addedStores = Map.of();
 
     // Guarded by this.
     private long homeId;
@@ -69,6 +70,11 @@ public final class ShardDirectory implements AutoCloseable {
         return connections;
     }
 
+    /** See {@link CacheStore#addedShards}. */
+    Map<Long, CacheStore> addedStores() {
+        return addedStores;
+    }
+
     Executor executor() {
         return executor;
     }
@@ -86,7 +92,19 @@ public final class ShardDirectory implements AutoCloseable {
 
     private void refreshed() {
         follow().forEach(this::closeWhenIdle);
+        collectStores();
         listeners.forEach(Runnable::run);
+    }
+
+    private synchronized void collectStores() {
+        Map<Long, CacheStore> stores = new TreeMap<>();
+        for (ShardConnection connection : connections.subList(1, connections.size())) {
+            CacheStore store = connection.storeOrNull();
+            if (store != null) {
+                stores.put(connection.shard().id(), store);
+            }
+        }
+        addedStores = Map.copyOf(stores);
     }
 
     /** Adapts the connections to the home shard's last state; returns those that it has dropped. */
