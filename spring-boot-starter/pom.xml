@@ -19,6 +19,9 @@
     <!-- the versions that the newest Spring Boot manages -->
     <spring-boot.spring.version>7.1.1</spring-boot.spring.version>
     <blockhound.version>1.0.19.RELEASE</blockhound.version>
+    <!-- only tests use Spring Data Redis, as each Spring Boot manages it -->
+    <spring-data-redis.oldest.version>3.5.13</spring-data-redis.oldest.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <!-- only tests use the ACL cache, with the rest of Spring Security as each Spring Boot manages it -->
     <spring-security-acl.oldest.version>6.5.11</spring-security-acl.oldest.version>
     <spring-security-acl.version>7.2.1</spring-security-acl.version>
@@ -346,6 +349,18 @@
                       <version>${ehcache.version}</version>
                       <classifier>jakarta</classifier>
                       <destFileName>ehcache.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.springframework.data</groupId>
+                      <artifactId>spring-data-redis</artifactId>
+                      <version>${spring-data-redis.oldest.version}</version>
+                      <destFileName>spring-data-redis-3.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.springframework.data</groupId>
+                      <artifactId>spring-data-redis</artifactId>
+                      <version>${spring-data-redis.version}</version>
+                      <destFileName>spring-data-redis-4.jar</destFileName>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

@@ -100,6 +100,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
     private final ClearListeners clearListeners = new ClearListeners();
+    private final AdoptedLimits adopted;
     private final CacheInstanceFactory instances = new CacheInstanceFactory(this);
 
     ConcordCacheManager(
@@ -114,6 +115,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.loader = loader;
         this.properties = properties;
         this.settings = settings;
+        this.adopted = new AdoptedLimits(settings, this::applyIfOpen);
         this.pendingStore = opening;
         this.executor = newExecutor();
         this.asyncThreads = new AsyncThreads(executor, settings.node().operationTimeout());
@@ -295,7 +297,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             if (hasOpen(cacheName) && !discovered.contains(cacheName)) {
                 throw new CacheException("cache '" + cacheName + "' already exists in this cache manager");
             }
-            CacheSettings cacheSettings = settings.cacheSettings(cacheName);
+            ConcordSettings own = adopted.settingsOf(cacheName);
+            CacheSettings cacheSettings = own.cacheSettings(cacheName);
             MarshallerSelector.requireLibraries(cacheName, cacheSettings);
             ConcordConfiguration<K, V> byCode = ConcordConfiguration.of(configuration);
             ConcordConfiguration<K, V> complete = withTtlFromSettings(byCode, cacheSettings);
@@ -306,8 +309,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             try (UserCallbackFactory factory =
                     new UserCallbackFactory(cacheName)) { // before anything is written to the store
                 CacheCallbacks<K, V> objects = CacheCallbacks.of(complete, factory);
-                DefinitionRequest request = DefinitionTranslator.request(
-                        cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
+                DefinitionRequest request =
+                        DefinitionTranslator.request(cacheName, complete, !byCode.isEternal(), objects.expiry(), own);
                 CacheCreator creation = creator(cacheName);
                 CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
                 supersede(cacheName);
@@ -359,7 +362,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     <K, V> ConcordConfiguration<K, V> withoutInheritedExpiry(String cacheName, ConcordConfiguration<K, V> earlier) {
         ConcordConfiguration<K, V> plain = earlier.withExpiryPolicy(EternalExpiryPolicy.factoryOf());
-        boolean isFromSettings = withTtlFromSettings(plain, settings.cacheSettings(cacheName))
+        boolean isFromSettings = withTtlFromSettings(
+                        plain, adopted.settingsOf(cacheName).cacheSettings(cacheName))
                 .getExpiryPolicyFactory()
                 .equals(earlier.getExpiryPolicyFactory());
         return isFromSettings || translatingFailures(cacheName, () -> store().cache(cacheName) != null)
@@ -479,6 +483,13 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     private @Nullable CacheInfo applySettings(String cacheName) {
         return cacheName.isEmpty() ? null : creator(cacheName).open(DefinitionTranslator.request(cacheName, settings));
+    }
+
+    private void applyIfOpen(String cacheName, ConcordSettings changed) {
+        if (caches.containsKey(cacheName)) {
+            var _ = translatingFailures(
+                    cacheName, () -> creator(cacheName).open(DefinitionTranslator.request(cacheName, changed)));
+        }
     }
 
     /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */
@@ -687,6 +698,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         if (type.equals(ClearListeners.class)) {
             return type.cast(clearListeners);
+        }
+        if (type.equals(AdoptedLimits.class)) {
+            return type.cast(adopted);
         }
         if (type.isInstance(this)) {
             return type.cast(this);

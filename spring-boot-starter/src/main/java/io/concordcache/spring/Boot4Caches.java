@@ -1,16 +1,15 @@
 package io.concordcache.spring;
 
-import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.CacheSetup;
 import java.util.Properties;
 import javax.cache.CacheManager;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
 import org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.JCachePropertiesCustomizer;
 import org.springframework.cache.jcache.JCacheCacheManager;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -27,7 +26,8 @@ class Boot4Caches {
     @Bean
     JCacheCustomizers concordJCacheCustomizers(
             ObjectProvider<JCachePropertiesCustomizer> ofProperties,
-            ObjectProvider<JCacheManagerCustomizer> ofManager) {
+            ObjectProvider<JCacheManagerCustomizer> ofManager,
+            ObjectProvider<CacheManagerCustomizers> ofSpringManager) {
         return new JCacheCustomizers() {
             @Override
             public void customize(Properties settings) {
@@ -38,17 +38,16 @@ class Boot4Caches {
             public void customize(CacheManager manager) {
                 ofManager.orderedStream().forEach(each -> each.customize(manager));
             }
+
+            @Override
+            public void customize(JCacheCacheManager manager) {
+                ofSpringManager.ifAvailable(all -> all.customize(manager));
+            }
         };
     }
 
     @Bean
     CacheManagerCustomizer<JCacheCacheManager> concordCachesAtFirstUse(CacheSetup setup) {
         return setup::registerBootManager;
-    }
-
-    @Bean
-    CacheManagerCustomizer<JCacheCacheManager> concordReplacedProviderCheck(
-            ApplicationContext context, ConcordSettings settings) {
-        return manager -> new ReplacedProviderCheck(context, settings).run();
     }
 }

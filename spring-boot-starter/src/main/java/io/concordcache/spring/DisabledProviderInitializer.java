@@ -35,6 +35,14 @@ final class DisabledProviderInitializer implements ApplicationContextInitializer
         context.addApplicationListener(mask);
     }
 
+    /** Returns the class names of the JCache providers other than Concord. */
+    static List<String> otherProviders(ClassLoader loader) {
+        return ServiceLoader.load(CachingProvider.class, loader).stream()
+                .map(provider -> provider.type().getName())
+                .filter(name -> !name.equals(ConcordCachingProvider.class.getName()))
+                .toList();
+    }
+
     /** Hides the provider while Spring Boot evaluates its conditions. */
     private static final class ProviderMask
             implements BeanDefinitionRegistryPostProcessor, ApplicationListener<ApplicationFailedEvent> {
@@ -52,10 +60,7 @@ final class DisabledProviderInitializer implements ApplicationContextInitializer
                     || System.getProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER) != null) {
                 return;
             }
-            List<String> others = ServiceLoader.load(CachingProvider.class, Caching.getDefaultClassLoader()).stream()
-                    .map(provider -> provider.type().getName())
-                    .filter(name -> !name.equals(ConcordCachingProvider.class.getName()))
-                    .toList();
+            List<String> others = otherProviders(Caching.getDefaultClassLoader());
             if (others.size() == 1) {
                 environment
                         .getPropertySources()

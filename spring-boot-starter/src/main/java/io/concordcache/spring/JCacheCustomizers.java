@@ -2,6 +2,7 @@ package io.concordcache.spring;
 
 import java.util.Properties;
 import javax.cache.CacheManager;
+import org.springframework.cache.jcache.JCacheCacheManager;
 
 /** The application's JCache customizer beans, in Spring Boot 3 or 4. */
 interface JCacheCustomizers {
@@ -10,4 +11,7 @@ interface JCacheCustomizers {
 
     /** Applies the {@code JCacheManagerCustomizer}s before the manager is used. */
     void customize(CacheManager manager);
+
+    /** Applies the {@code CacheManagerCustomizer}s to a manager that takes the place of Spring Boot's. */
+    void customize(JCacheCacheManager manager);
 }

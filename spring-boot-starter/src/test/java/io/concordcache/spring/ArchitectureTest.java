@@ -52,14 +52,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_CYCLES_OF_CLASSES = ClassCycles.in("io.concordcache.spring")
             // Spring orders, imports and finds configurations by their class literals
-            .except(
-                    "",
-                    "ConcordAutoConfiguration",
-                    "ConcordCachingAutoConfiguration",
-                    "Boot3Caches",
-                    "Boot4Caches",
-                    "ReplacedProviderCheck",
-                    "SharedStores")
+            .except("", "ConcordAutoConfiguration", "ConcordCachingAutoConfiguration", "Boot3Caches", "Boot4Caches")
             // a cache consults the running invocation and transaction, which call back into the invocation's caches
             .except(
                     "cache",

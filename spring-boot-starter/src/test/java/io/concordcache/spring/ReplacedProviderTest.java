@@ -2,162 +2,193 @@ package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.CaffeineSpec;
+import com.github.benmanes.caffeine.cache.Expiry;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.spring.contract.StarterWarnings;
-import java.io.IOException;
-import java.io.StringReader;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.Properties;
-import net.bytebuddy.ByteBuddy;
+import java.time.Duration;
+import java.util.function.Consumer;
+import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.SimpleCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
 
-/** The starter is added to an application that has configured another of Spring Boot's cache providers. */
+/** The starter is added to an application that has configured Spring Boot's Caffeine caches. */
 @Timeout(120)
 @Tag("each-version")
 class ReplacedProviderTest {
+    static final long ETERNAL = io.concordcache.raft.core.value.Expiry.ETERNAL.millis();
+
     private static final String SPEC = "spring.cache.caffeine.spec=";
-    private static final String REDIS_TTL = "spring.cache.redis.time-to-live=600000";
-    private static final String PRIVATE = "A private node replaces the shared cache of ";
 
     private final ApplicationContextRunner application = Boot.with().withUserConfiguration(Quotes.Application.class);
 
-    private static List<String> warnings(ApplicationContextRunner application) {
-        try (StarterWarnings warnings = new StarterWarnings()) {
-            application.run(context -> assertThat(context).hasNotFailed());
-            return warnings.messages();
-        }
+    private static void assertHit(ApplicationContext context) {
+        Quotes quotes = context.getBean(Quotes.class);
+        quotes.quote("tea");
+        quotes.quote("tea");
+        assertThat(quotes.asked()).isOne();
     }
 
-    private static String warning(ApplicationContextRunner application) {
-        List<String> warnings = warnings(application);
-        assertThat(warnings).hasSize(1);
-        return warnings.get(0);
+    static void assertLimits(ApplicationContext context, String cache, long maxEntries, long ttlMillis) {
+        CacheDefinition definition =
+                context.getBean(ConcordCacheManager.class).store().cache(cache).definition();
+        assertThat(definition.maxEntries()).isEqualTo(maxEntries);
+        assertThat(definition.expiry().onCreation().millis()).isEqualTo(ttlMillis);
     }
 
-    /** Reads all but the warning's first line as a properties file. */
-    private static void assertPasted(
-            ApplicationContextRunner application, String warning, long maxEntries, long ttlMillis) throws IOException {
-        Properties pasted = new Properties();
-        pasted.load(new StringReader(warning.substring(warning.indexOf('\n'))));
+    static void assertAdopted(ApplicationContextRunner application, long maxEntries, long ttlMillis) {
         try (StarterWarnings warnings = new StarterWarnings()) {
-            application
-                    .withPropertyValues(
-                            pasted.entrySet().stream().map(Object::toString).toArray(String[]::new))
-                    .run(context -> {
-                        context.getBean(Quotes.class).quote("tea");
-                        CacheDefinition cache = Objects.requireNonNull(context.getBean(ConcordCacheManager.class)
-                                        .store()
-                                        .cache("quotes"))
-                                .definition();
-                        assertThat(cache.maxEntries()).isEqualTo(maxEntries);
-                        assertThat(cache.expiry().onCreation().millis()).isEqualTo(ttlMillis);
-                    });
+            application.run(context -> {
+                assertHit(context);
+                assertLimits(context, "quotes", maxEntries, ttlMillis);
+                context.getBean(CacheManager.class).getCache("quotes").clear();
+            });
             assertThat(warnings.messages()).isEmpty();
         }
     }
 
-    @Test
-    void theDocumentedLinesRestoreCaffeinesLimits() throws IOException {
-        String section = "From Spring Boot with Caffeine or Redis";
-        ApplicationContextRunner caffeine = application.withPropertyValues(MigrationPage.properties(section, 0));
-        String warning = warning(caffeine);
-        assertThat(warning.lines().skip(1)).containsExactly(MigrationPage.properties(section, 1));
-        assertThat(warning).doesNotContain(PRIVATE);
-        assertPasted(caffeine, warning, 500, 600_000);
-    }
-
-    @Test
-    void eachOptionIsNamedAndTheShorterExpiryWins() throws IOException {
-        ApplicationContextRunner caffeine = application.withPropertyValues(
-                SPEC
-                        + "maximumSize=0, expireAfterWrite = 2H,expireAfterAccess=PT1M30S,refreshAfterWrite=1m,softValues,recordStats,");
-        String warning = warning(caffeine);
-        assertThat(warning)
-                .contains(
-                        "maximumSize",
-                        "expireAfterWrite",
-                        "expireAfterAccess",
-                        "softValues",
-                        "refresh-after=1m",
-                        "statistics=true");
-        assertPasted(caffeine, warning, 10_000, 90_000);
-    }
-
-    @Test
-    void aClientKeepsTheSharingAndItsOwnSettings(@TempDir Path directory) throws IOException {
-        try (Server server = new Server(directory)) {
-            ApplicationContextRunner client = application.withPropertyValues("concord.servers=" + server.address());
-            assertThat(warnings(withRedis(client))).isEmpty();
-
-            client = withRedis(client)
-                    .withPropertyValues(
-                            REDIS_TTL,
-                            SPEC + "maximumSize=5,expireAfterWrite=1s",
-                            "concord.caches.default.max-entries=7");
-            String warning = warning(client);
-            assertThat(warning).contains("spring.cache.redis.time-to-live").doesNotContain(PRIVATE);
-            assertPasted(client, warning, 7, 600_000);
+    static void assertKept(ApplicationContextRunner application, String manager, String reason) {
+        try (StarterWarnings warnings = new StarterWarnings()) {
+            application.run(context -> {
+                CacheManager kept = context.getBean(CacheManager.class);
+                assertThat(kept.getClass().getSimpleName()).isEqualTo(manager);
+                assertThat(kept.getCacheNames()).isEmpty();
+            });
+            assertThat(warnings.messages()).singleElement().asString().contains(reason, "spring.cache.type=jcache");
         }
     }
 
-    /** A stand-in, because Spring Data Redis on the class path would change what Spring Boot chooses in other tests. */
-    private static ApplicationContextRunner withRedis(ApplicationContextRunner application) {
-        Class<?> connections = new ByteBuddy()
-                .subclass(Object.class)
-                .name("org.springframework.data.redis.connection.RedisConnectionFactory")
-                .make()
-                .load(Boot.class.getClassLoader())
-                .getLoaded();
-        return application.withClassLoader(connections.getClassLoader()).withBean(connections);
+    /** Adds a customizer bean of a type whose package differs between Spring Boot 3 and 4. */
+    @SuppressWarnings("unchecked")
+    static <T> ApplicationContextRunner withCustomizer(
+            ApplicationContextRunner application, String name, Consumer<T> action) {
+        ClassLoader loader = Boot.class.getClassLoader();
+        Class<Object> type = (Class<Object>) ClassUtils.resolveClassName(
+                "org.springframework.boot." + (Boot.is4() ? "cache.autoconfigure." : "autoconfigure.cache.") + name,
+                loader);
+        return application.withBean(
+                type,
+                () -> Proxy.newProxyInstance(loader, new Class<?>[] {type}, (proxy, method, args) -> {
+                    if (method.getDeclaringClass() == Object.class) {
+                        return method.invoke(action, args);
+                    }
+                    action.accept((T) args[0]);
+                    return null;
+                }));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "maximumSize=500,expireAfterWrite=10m      | a=b                                     | 500   | 600000",
+                "expireAfterWrite=2h,expireAfterAccess=90s | spring.cache.cache-names=quotes         | 10000 | 90000",
+                "maximumSize=500,expireAfterWrite=10m      | concord.caches.default.max-entries=7    | 7     | 600000",
+                "maximumSize=500,expireAfterWrite=10m      | concord.caches.quotes.time-to-live=1h   | 500   | 3600000"
+            })
+    void aSpecificationIsAdoptedUnlessConcordHasItsOwnSetting(String spec, String other, long entries, long ttl) {
+        assertAdopted(application.withPropertyValues(SPEC + spec, other), entries, ttl);
     }
 
     @Test
-    void aPrivateNodeInPlaceOfRedisIsReportedWithoutAnySetting() {
-        assertThat(warning(withRedis(application))).contains(PRIVATE + "Redis", "concord.servers");
+    void beansAreAdopted() {
+        assertAdopted(
+                application.withBean(Caffeine.class, () -> Caffeine.newBuilder().expireAfterWrite(Duration.ofDays(1))),
+                10_000,
+                86_400_000);
+        assertAdopted(application.withBean(CaffeineSpec.class, () -> CaffeineSpec.parse("maximumSize=3")), 3, ETERNAL);
     }
 
     @Test
-    void oneWarningNamesEverySettingAndQuotesNoText() {
-        List<String> texts = List.of(
-                "spring.cache.redis.key-prefix", "spring.cache.infinispan.config", "spring.cache.caffeine.spec");
-        String warning = warning(application
-                .withPropertyValues(texts.stream().map(name -> name + "=s3cret").toArray(String[]::new))
-                .withPropertyValues(
-                        "spring.data.redis.password=s3cret",
-                        "spring.cache.caffeine.cache-mode=async",
-                        "spring.cache.couchbase.expiration=0",
-                        "spring.cache.redis.enableStatistics=true",
-                        "spring.cache.redis.cache-null-values=false",
-                        "spring.cache.redis.use-key-prefix=true")
-                .withBean("limits", Caffeine.class, Caffeine::newBuilder));
-        assertThat(warning)
-                .contains(texts)
-                .contains(
-                        PRIVATE,
-                        "couchbase.expiration",
-                        "time-to-live=none",
-                        "cache-mode",
-                        "enable-statistics",
-                        "cache-null-values",
-                        "use-key-prefix",
-                        "bean 'limits'")
-                .doesNotContain("s3cret");
+    void aCustomizerSetsTheLimitsOfOneCache() {
+        withCustomizer(application.withPropertyValues(SPEC + "maximumSize=5"), "CacheManagerCustomizer", any -> {
+                    if (any instanceof CaffeineCacheManager caffeine) {
+                        caffeine.registerCustomCache(
+                                "quotes",
+                                Caffeine.newBuilder()
+                                        .expireAfterWrite(Duration.ofMinutes(1))
+                                        .build());
+                    }
+                })
+                .run(context -> {
+                    assertHit(context);
+                    context.getBean(CacheManager.class).getCache("other").put(1, 1);
+                    context.getBean(ConcordCacheManager.class).createCache("carts", new MutableConfiguration<>());
+                    assertLimits(context, "quotes", 10_000, 60_000);
+                    assertLimits(context, "other", 5, ETERNAL);
+                    assertLimits(context, "carts", 10_000, ETERNAL);
+                });
     }
 
     @Test
-    void nothingIsLoggedIfNothingIsReplaced() {
-        assertThat(warnings(application)).isEmpty();
-        assertThat(warnings(Boot.with().withPropertyValues(REDIS_TTL))).isEmpty();
-        assertThat(warnings(application.withPropertyValues(REDIS_TTL).withBean(ConcurrentMapCacheManager.class)))
-                .isEmpty();
+    void anExistingCacheFollowsTheSpecificationAndThenConcordsSetting(@TempDir Path directory) {
+        ApplicationContextRunner durable =
+                application.withPropertyValues("concord.durability=disk", "concord.directory=" + directory);
+        durable.run(context -> context.getBean(Quotes.class).quote("rice"));
+        durable.withPropertyValues(SPEC + "expireAfterWrite=10m").run(context -> {
+            assertHit(context);
+            assertLimits(context, "quotes", 10_000, 600_000);
+        });
+        durable.withPropertyValues("concord.caches.default.time-to-live=1m").run(context -> {
+            context.getBean(Quotes.class).quote("tea");
+            assertLimits(context, "quotes", 10_000, 60_000);
+        });
+    }
+
+    @Test
+    void caffeineStaysIfConcordHasNoEquivalent() {
+        assertKeepsCaffeine(application.withPropertyValues(SPEC + "maximumSize=0"), "max-entries");
+        assertKeepsCaffeine(application.withPropertyValues(SPEC + "expireAfterWrite=0s"), "time-to-live");
+        assertKeepsCaffeine(application.withBean(CacheLoader.class, () -> key -> key), "loader");
+        assertKeepsCaffeine(
+                application.withBean(
+                        Caffeine.class,
+                        () -> Caffeine.newBuilder().maximumWeight(9).weigher((key, value) -> 1)),
+                "weight");
+        assertKeepsCaffeine(
+                application.withBean(
+                        Caffeine.class,
+                        () -> Caffeine.newBuilder().expireAfter(Expiry.creating((key, value) -> Duration.ofDays(1)))),
+                "each entry");
+        assertKeepsCaffeine(
+                application.withBean(
+                        Caffeine.class, () -> Caffeine.newBuilder().removalListener((key, value, cause) -> {})),
+                "listener");
+    }
+
+    private static void assertKeepsCaffeine(ApplicationContextRunner application, String reason) {
+        assertKept(application, "CaffeineCacheManager", reason);
+    }
+
+    @Test
+    void theApplicationsOwnChoiceStands() {
+        ApplicationContextRunner caffeine = application.withPropertyValues(SPEC + "maximumSize=0");
+        assertAdopted(caffeine.withPropertyValues("spring.cache.type=jcache"), 10_000, ETERNAL);
+        try (StarterWarnings warnings = new StarterWarnings()) {
+            caffeine.withPropertyValues("spring.cache.type=caffeine")
+                    .run(context -> assertThat(context).hasSingleBean(CaffeineCacheManager.class));
+            caffeine.withBean(ConcurrentMapCacheManager.class)
+                    .run(context -> assertThat(context).hasSingleBean(CacheManager.class));
+            caffeine.withBean(ConcurrentMapCache.class, "quotes")
+                    .run(context -> assertThat(context).hasSingleBean(SimpleCacheManager.class));
+            assertThat(warnings.messages()).isEmpty();
+        }
     }
 }

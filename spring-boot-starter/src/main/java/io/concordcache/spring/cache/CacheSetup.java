@@ -1,8 +1,10 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.AdoptedLimits;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.config.FallbackLimits;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -53,6 +56,9 @@ public final class CacheSetup {
     /** The pending setup; null for none. */
     private volatile @Nullable Runnable pending;
 
+    /** Maps the name of a cache to the limits that it had with another provider. */
+    private volatile Function<String, @Nullable FallbackLimits> formerLimits = name -> null;
+
     /** Guarded by this. */
     private @Nullable Refusal refusal;
 
@@ -83,6 +89,19 @@ public final class CacheSetup {
     Configuration<Object, Object> configuration() {
         return (Configuration<Object, Object>)
                 configuration.getIfAvailable(() -> new MutableConfiguration<>().setStatisticsEnabled(true));
+    }
+
+    /** Gives the caches that are created for Spring the limits that they had with another provider. Blocks to change the listed caches. */
+    public void adoptLimits(ConcordCacheManager manager, Function<String, @Nullable FallbackLimits> limits) {
+        formerLimits = limits;
+        names.forEach(name -> adoptLimits(manager, name));
+    }
+
+    void adoptLimits(ConcordCacheManager manager, String name) {
+        FallbackLimits limits = formerLimits.apply(name);
+        if (limits != null) {
+            manager.unwrap(AdoptedLimits.class).adopt(name, limits);
+        }
     }
 
     /** Registers a manager that Spring Boot has created. The application's own managers create no caches. */

@@ -27,12 +27,21 @@ final class ReopeningCache extends ForwardingCache<Object, Object> {
 
     /**
      * @param planned the configuration with which the cache is created; throws a {@link CacheException} if it must not be
+     * @param beforeCreation runs before the cache is created with that configuration
      * @param beforeUse completes the application's set-up of its caches, or throws
      */
     ReopeningCache(
-            CacheManager manager, String name, Supplier<Configuration<Object, Object>> planned, Runnable beforeUse) {
+            CacheManager manager,
+            String name,
+            Supplier<Configuration<Object, Object>> planned,
+            Runnable beforeCreation,
+            Runnable beforeUse) {
         super(manager.unwrap(ConcordCacheManager.class), name);
-        this.handle = new CacheHandle<>(manager, name, planned, opened -> wasOpened = true);
+        Supplier<Configuration<Object, Object>> creation = () -> {
+            beforeCreation.run();
+            return planned.get();
+        };
+        this.handle = new CacheHandle<>(manager, name, creation, opened -> wasOpened = true);
         this.planned = planned;
         this.beforeUse = beforeUse;
     }

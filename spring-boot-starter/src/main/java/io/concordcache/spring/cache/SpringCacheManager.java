@@ -99,8 +99,15 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
         }
     }
 
+    private void adoptLimits(String name) {
+        if (setup != null) {
+            setup.adoptLimits(manager, name);
+        }
+    }
+
     private SpringCache cache(String name) {
-        ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), () -> completeSetup(name));
+        ReopeningCache jcache = new ReopeningCache(
+                manager, name, () -> configuration(name), () -> adoptLimits(name), () -> completeSetup(name));
         SpringCache made = new SpringCache(jcache, isAllowNullValues(), this::isTransactionAware, transactions, pools);
         SpringCache known = caches.putIfAbsent(name, made);
         if (known != null) {
