@@ -4,6 +4,7 @@ import io.concordcache.jcache.async.AsyncThreads;
 import io.concordcache.jcache.async.CallScheduler;
 import io.concordcache.jcache.async.CallScheduler.Call;
 import io.concordcache.jcache.operation.EntryCodec;
+import io.concordcache.jcache.operation.SuspendedReads;
 import io.concordcache.jcache.operation.WritePath.WriteResult;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.value.Bytes;
@@ -61,11 +62,12 @@ final class AsyncOperations<K, V> {
         return this.<@Nullable V>run("get", call -> {
             Bytes id = cache.codec.canonicalKey(key);
             K copy = cache.codec.copyKey(key);
-            return call.<@Nullable V>read(id, () -> read(call, copy));
+            Function<Supplier<@Nullable V>, @Nullable V> scope = SuspendedReads.<@Nullable V>callersScope();
+            return call.<@Nullable V>read(id, () -> read(call, copy, scope));
         });
     }
 
-    private CompletableFuture<@Nullable V> read(Call call, K key) {
+    private CompletableFuture<@Nullable V> read(Call call, K key, Function<Supplier<@Nullable V>, @Nullable V> scope) {
         long started = cache.statistics.start();
         Bytes bytes = keyForAttempt(key);
         return cache.reads
@@ -74,7 +76,7 @@ final class AsyncOperations<K, V> {
                     if (bytes == null) {
                         cache.facade.checkOpen(key);
                     }
-                    V value = rest.get();
+                    V value = scope.apply(rest);
                     cache.facade.countFound(value, started);
                     return value;
                 }))

@@ -25,6 +25,7 @@ import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.definition.ExpiryAttribute;
+import io.concordcache.raft.store.definition.WriterAttribute;
 import io.concordcache.raft.store.memory.NearBounds;
 import io.concordcache.raft.store.metrics.StoreObserver;
 import java.time.Duration;
@@ -120,6 +121,9 @@ final class CacheComponents<K, V> {
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
         access = new AccessExpiry(client, expiry, manager.executor());
         reads = new ReadPath<>(client, codec, access, loaderAndWriter, locks, near);
+        if (reads.mayLoad()) {
+            client.expectLoader();
+        }
         loads = new LoadPath<>(client, codec, expiry, loaderAndWriter, locks, reads);
         Duration refreshAfter = configuration.refreshAfter().orElse(settings.refreshAfter());
         refresher =
@@ -229,6 +233,9 @@ final class CacheComponents<K, V> {
             return;
         }
         watcher.update(); // statistics may have been enabled in an outage
+        if (WriterAttribute.needsWriter(now.definition()) && !configuration.isWriteThrough()) {
+            loaderAndWriter.refuseChanges(name);
+        }
         if (store.updateDefinition(now.definition()) && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",

@@ -3,15 +3,20 @@ package io.concordcache.jcache;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.definition.CacheProperty;
 import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.WriterAttribute;
+import java.util.Objects;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates caches in the store. An existing cache is updated with what has changed in this node's settings and code.
@@ -60,7 +65,7 @@ final class CacheCreator {
             request.warnOfPartitioning(existing.definition());
             CacheInfo now = update(existing, request);
             if (now != null) { // otherwise it was destroyed concurrently
-                return now;
+                return recordWriter(now, request.definition());
             }
         }
         throw new StoreUnavailableException(
@@ -120,6 +125,31 @@ final class CacheCreator {
             throw refused;
         }
         return existing;
+    }
+
+    /** Records that an existing cache now has a writer, so that nodes without one stop writing it. */
+    private CacheInfo recordWriter(CacheInfo existing, CacheDefinition own) {
+        if (!WriterAttribute.needsWriter(own) || WriterAttribute.needsWriter(existing.definition())) {
+            return existing;
+        }
+        try {
+            CacheInfo now = Definitions.setAttribute(
+                            store,
+                            own.name(),
+                            CacheProperty.CREATED_WITH,
+                            Objects.requireNonNull(own.attributes().get(CacheProperty.CREATED_WITH)),
+                            () -> Definitions.self(store, "its cache writer"))
+                    .now();
+            poller.poll();
+            return now;
+        } catch (RequestRejectedException e) {
+            LoggerFactory.getLogger(CacheCreator.class)
+                    .warn(
+                            "Other nodes can write cache '{}' without a writer, because this node cannot record its own: {}",
+                            own.name(),
+                            e.getMessage());
+            return existing;
+        }
     }
 
     /** Returns the updated cache, or null if it was destroyed concurrently. */

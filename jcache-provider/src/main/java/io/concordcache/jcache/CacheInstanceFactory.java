@@ -6,6 +6,7 @@ import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.store.definition.CacheProperty;
 import io.concordcache.raft.store.definition.ExpiryAttribute;
+import io.concordcache.raft.store.definition.WriterAttribute;
 import java.util.Map;
 import javax.cache.CacheException;
 import javax.cache.configuration.FactoryBuilder;
@@ -31,10 +32,10 @@ final class CacheInstanceFactory {
                     + ", which getCache cannot instantiate; call createCache with the cache's configuration");
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
-        if (integration != null) {
+        if (integration != null && !integration.equals(WriterAttribute.WRITE_THROUGH)) {
             LoggerFactory.getLogger(ConcordCacheManager.class)
                     .warn(
-                            "Cache '{}' was created with {}, but getCache opens it without a loader or writer. Call"
+                            "Cache '{}' was created with {}, but getCache opens it without a loader. Call"
                                     + " createCache with its configuration, which also opens an existing cache",
                             name,
                             integration);

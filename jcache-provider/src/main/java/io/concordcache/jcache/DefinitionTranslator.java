@@ -11,6 +11,7 @@ import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.store.definition.CacheProperty;
 import io.concordcache.raft.store.definition.ExpiryAttribute;
+import io.concordcache.raft.store.definition.WriterAttribute;
 import java.util.List;
 import java.util.TreeMap;
 import javax.cache.CacheException;
@@ -37,9 +38,11 @@ final class DefinitionTranslator {
         attributes.put(
                 ExpiryAttribute.NAME,
                 expiry.isEvaluatedLocally() ? ExpiryAttribute.byPolicy(policy(expiry)) : ExpiryAttribute.BY_RULE);
-        if (configuration.isReadThrough() || configuration.isWriteThrough()) {
-            String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
-            attributes.put(CacheProperty.CREATED_WITH, configuration.isWriteThrough() ? writes : "read-through");
+        if (configuration.isWriteThrough() && configuration.getCacheWriterFactory() != null) {
+            String reads = configuration.isReadThrough() ? "read-through and " : "";
+            attributes.put(CacheProperty.CREATED_WITH, reads + WriterAttribute.WRITE_THROUGH);
+        } else if (configuration.isReadThrough()) {
+            attributes.put(CacheProperty.CREATED_WITH, "read-through");
         }
         if (configuration.keyMarshaller() == null) {
             LegacyKeyResolver.markCanonical(attributes);

@@ -225,7 +225,8 @@ class AccessExpiryTest extends RolesFixture {
         openWritingThrough(role);
         there.put("b", 0);
         there.put("a", 0, Duration.ofMillis(300));
-        database.afterWrite.set(() -> await().until(() -> !there.containsKey("a")));
+        long end = System.currentTimeMillis() + 350;
+        database.afterWrite.set(() -> await().until(() -> System.currentTimeMillis() > end));
         here.putAll(Map.of("a", 1, "b", 1, "c", 1));
         awaitExtended("a");
         assertWrittenTogether();
@@ -236,12 +237,12 @@ class AccessExpiryTest extends RolesFixture {
     void aCustomPolicyExtendsALockedEntry(StoreRole role) {
         openWritingThrough(role);
         there.put("k", 0, FAR);
-        database.afterWrite.set(() -> {
+        there.invoke("k", (entry, arguments) -> {
             assertThat(here.get("k")).isZero();
             here.close();
+            awaitExtended("k");
+            return null;
         });
-        there.put("k", 1);
-        assertThat(ttl("k")).isGreaterThan(EXTENDED);
     }
 
     @Test

@@ -304,17 +304,11 @@ class PartitionedCacheTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @SuppressWarnings("unchecked") // a class literal has no type arguments
     void aBulkWriteWaitsForALockedKeyAndAppliesTheOthersOnce(boolean isPut) throws Exception {
-        open(types());
+        Database database = new Database();
+        open(types().writeThrough(new SingletonFactory<>(database)));
         here.putAll(ENTRIES);
         Events events = Events.of(here, true);
-        Database database = new Database();
-        there.close();
-        there = second.createCache(
-                        here.getName(),
-                        types().writeThrough(new SingletonFactory<>(database)).build())
-                .unwrap(ConcordCache.class);
         String locked = keysOn("c").iterator().next();
         Gate gate = new Gate();
         database.afterWrite.set(gate);

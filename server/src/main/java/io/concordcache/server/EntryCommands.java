@@ -10,6 +10,7 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class EntryCommands {
     static final class Get extends KeyCommand {
         @Override
         void run(RoutingStore store, CacheInfo cache) {
-            Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
+            Entry entry = Suspension.hide(store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE));
             if (entry == null) {
                 throw notFound();
             }
@@ -133,7 +134,7 @@ final class EntryCommands {
                     throw notFound();
                 }
             }
-            Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
+            Entry entry = Suspension.hide(store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE));
             if (entry == null) {
                 throw notFound();
             }
@@ -157,7 +158,7 @@ final class EntryCommands {
                     all.hasNext() && keys.size() < limit; ) {
                 keys.add(all.next());
             }
-            List<@Nullable Entry> entries = store.getAll(cache.id(), keys, ReadLevel.LINEARIZABLE);
+            List<@Nullable Entry> entries = Suspension.hideAll(store.getAll(cache.id(), keys, ReadLevel.LINEARIZABLE));
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (int i = 0; i < keys.size(); i++) {
                 Entry entry = entries.get(i);

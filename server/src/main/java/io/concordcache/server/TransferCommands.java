@@ -12,6 +12,7 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
@@ -95,7 +96,7 @@ final class TransferCommands {
 
         private static long write(RoutingStore store, long id, List<Bytes> keys, BufferedWriter out)
                 throws IOException {
-            List<@Nullable Entry> entries = store.getAll(id, keys, ReadLevel.LINEARIZABLE);
+            List<@Nullable Entry> entries = Suspension.hideAll(store.getAll(id, keys, ReadLevel.LINEARIZABLE));
             long written = 0;
             for (int i = 0; i < keys.size(); i++) {
                 Entry entry = entries.get(i);

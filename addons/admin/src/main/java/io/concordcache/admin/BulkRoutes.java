@@ -10,6 +10,7 @@ import io.concordcache.raft.core.value.Condition;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.memory.JvmHeap;
@@ -61,7 +62,7 @@ final class BulkRoutes {
         ReadLevel level = EntryRoutes.level(request.query("level"));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         List<Bytes> keys = keys(body, cache);
-        List<@Nullable Entry> entries = store.getAll(cache.id(), keys, level);
+        List<@Nullable Entry> entries = Suspension.hideAll(store.getAll(cache.id(), keys, level));
         long bytes = entries.stream()
                 .mapToLong(entry -> entry == null ? 0 : entry.value().length())
                 .sum();

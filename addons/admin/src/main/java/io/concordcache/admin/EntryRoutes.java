@@ -10,6 +10,7 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
@@ -160,7 +161,9 @@ final class EntryRoutes {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request, cache);
-        Entry entry = store.getAll(cache.id(), List.of(key), level).get(0); // unlike get, keeps the read lease alive
+        // Unlike get, this keeps the read lease alive.
+        Entry entry =
+                Suspension.hide(store.getAll(cache.id(), List.of(key), level).get(0));
         if (entry == null) {
             throw noEntry(request, key);
         }
@@ -346,7 +349,7 @@ final class EntryRoutes {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request, cache);
-        Entry entry = store.get(cache.id(), key, level);
+        Entry entry = Suspension.hide(store.get(cache.id(), key, level));
         if (entry == null) {
             throw noEntry(request, key);
         }
@@ -377,7 +380,7 @@ final class EntryRoutes {
         keys.sort(Comparator.naturalOrder());
         boolean more = keys.size() > limit;
         List<Bytes> page = more ? keys.subList(0, limit) : keys;
-        List<@Nullable Entry> entries = store.getAll(cache, page, level);
+        List<@Nullable Entry> entries = Suspension.hideAll(store.getAll(cache, page, level));
         List<Map<String, @Nullable Object>> shown = new ArrayList<>();
         for (int i = 0; i < page.size(); i++) {
             Entry entry = entries.get(i);

@@ -2,11 +2,17 @@ package io.concordcache.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.core.value.Condition;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.definition.CacheProperty;
+import io.concordcache.raft.store.definition.Definitions;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -132,5 +138,29 @@ class DeclaredTypesTest {
             assertThat(got.body()).contains(each.getKey().getName());
             assertThat(stored(cache, "k")).isNull();
         }
+    }
+
+    @Test
+    void aWriteThroughCacheRefusesPutsAndHidesSuspendedEntries() throws Exception {
+        String name = create(String.class, Short.class);
+        call("PUT", name + "/entries/k", "1", "Content-Type", "application/json");
+        var _ = Definitions.setAttribute(
+                port.store(), name, CacheProperty.CREATED_WITH, "read-through and write-through", () -> "a test");
+        String entry = "/v1/caches/" + name + "/entries/k";
+
+        AdminPortFixture.Response refused = port.call("PUT", entry, "2", "Content-Type", "application/json");
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.body()).contains("through the application");
+        assertThat(port.call("GET", entry, null).status()).isEqualTo(200);
+
+        port.store()
+                .execute(new Command.Write(
+                        port.store().cache(name).id(),
+                        EntryText.value("k"),
+                        Condition.ANY,
+                        new Mutation.Touch(Suspension.ttl(10_000))));
+        assertThat(port.call("GET", entry, null).status()).isEqualTo(404);
+        call("DELETE", name + "/entries/k", null);
+        assertThat(stored(name, "k")).isNull();
     }
 }

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.core.value.Stamp;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.store.CacheStore;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Byte-level access to the store for one cache, with failures translated to JCache exceptions. Waits for key locks held
- * by others, up to the operation timeout.
+ * by others, up to the operation timeout. Reads pass through {@link SuspendedReads}, unless they say otherwise.
  */
 public final class CacheClient implements LegacyKeyResolver.Entries {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -69,6 +70,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     private final String cacheName;
     private final ReadLevel level;
     private final EntryReader reader;
+    private final SuspendedReads suspended;
     private final Runnable gone;
     private final LoadCounters loads = new LoadCounters();
     private final LoadObserver loadObserver;
@@ -93,6 +95,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         this.cacheName = cacheName;
         this.level = level;
         this.reader = store.reader(cacheId, near);
+        this.suspended = new SuspendedReads(store, cacheId);
         this.gone = gone;
         this.loadObserver = new LoadObserver(store, cacheName);
     }
@@ -272,7 +275,11 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     @Nullable
     Entry get(Bytes key, @Nullable ReadLevel of) {
         try {
-            return reader.get(key, of == null ? level : of);
+            ReadLevel chosen = of == null ? level : of;
+            Entry entry = reader.get(key, chosen);
+            return SuspendedReads.isSuspended(entry)
+                    ? suspended.resolve(key, entry, () -> reader.get(key, chosen))
+                    : entry;
         } catch (StoreException e) {
             throw translate(e);
         }
@@ -284,7 +291,20 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         CompletableFuture<List<@Nullable Entry>> attempt = reader.getAllAsync(List.of(key), level);
         return attempt == null
                 ? null
-                : attempt.copy().orTimeout(store.operationTimeout().toNanos() / 4, TimeUnit.NANOSECONDS);
+                : attempt.thenApply(CacheClient::requireUnsuspended)
+                        .orTimeout(store.operationTimeout().toNanos() / 4, TimeUnit.NANOSECONDS);
+    }
+
+    private static List<@Nullable Entry> requireUnsuspended(List<@Nullable Entry> entries) {
+        if (SuspendedReads.isAnySuspended(entries)) {
+            throw new StoreUnavailableException("a cache writer is changing the entry");
+        }
+        return entries;
+    }
+
+    /** Declares that a miss is loaded, so that no read needs to wait for a cache writer. */
+    public void expectLoader() {
+        suspended.expectLoader();
     }
 
     /** See {@link ReadDeadline#check}. */
@@ -320,7 +340,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     @Nullable
     Entry copy(Bytes key, @Nullable ReadLevel of) {
         try {
-            return reader.copy(key, of == null ? level : of);
+            return Suspension.hide(reader.copy(key, of == null ? level : of));
         } catch (StoreException e) {
             throw translate(e);
         }
@@ -330,7 +350,10 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     @Nullable
     Entry getFromReplica(Bytes key) {
         try {
-            return store.get(cacheId, key, level);
+            Entry entry = store.get(cacheId, key, level);
+            return SuspendedReads.isSuspended(entry)
+                    ? suspended.resolve(key, entry, () -> store.get(cacheId, key, level))
+                    : entry;
         } catch (StoreException e) {
             throw translate(e);
         }
@@ -351,13 +374,19 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     }
 
     List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel of) {
-        return call(() -> store.getAll(cacheId, keys, of));
+        Supplier<List<@Nullable Entry>> read = () -> store.getAll(cacheId, keys, of);
+        return call(() -> suspended.resolveAll(keys, read.get(), read));
+    }
+
+    /** Reads linearizably, and also returns suspended entries. */
+    List<@Nullable Entry> getAllStored(List<Bytes> keys) {
+        return call(() -> store.getAll(cacheId, keys, ReadLevel.LINEARIZABLE));
     }
 
     /** Like {@link #getAll}, through the near cache. */
     List<@Nullable Entry> getAllCached(List<Bytes> keys) {
         List<@Nullable Entry> entries = this.<@Nullable List<@Nullable Entry>>call(() -> reader.getAll(keys, level));
-        return entries != null ? entries : getAll(keys);
+        return entries != null && !SuspendedReads.isAnySuspended(entries) ? entries : getAll(keys);
     }
 
     /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */
@@ -404,7 +433,7 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         return known;
     }
 
-    /** Like {@link #getAll}, but returns only nulls if the client lacks read permission. */
+    /** Like {@link #getAll}, but also returns suspended entries, and only nulls if the client lacks read permission. */
     @Override
     public List<@Nullable Entry> getAllIfAllowed(List<Bytes> keys) {
         return ifAllowed(() -> store.getAll(cacheId, keys, level), Collections.nCopies(keys.size(), null));

@@ -171,6 +171,10 @@ public final class LoadPath<K, V> {
             return null;
         }
         Bytes before = outcome.beforeValue();
+        if (before != null && loaderAndWriter.writesThrough()) { // an outcome does not tell whether it is suspended
+            Entry now = client.getFromReplica(write.key());
+            before = now == null ? null : now.value();
+        }
         V present = before == null ? null : codec.readValue(before);
         if (present != null) {
             visit.loaded(before);

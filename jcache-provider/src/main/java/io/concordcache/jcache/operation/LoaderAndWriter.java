@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.jcache.CacheRejectedException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +22,9 @@ public final class LoaderAndWriter<K, V> {
     private final boolean readThrough;
     private final boolean writeThrough;
 
+    /** The name of a write-through cache whose writer this instance lacks; otherwise null. */
+    private volatile @Nullable String cacheWithoutWriter;
+
     public LoaderAndWriter(
             @Nullable UserCallback<CacheLoader<K, V>> loader,
             boolean readThrough,
@@ -41,8 +45,28 @@ public final class LoaderAndWriter<K, V> {
         return loader != null;
     }
 
+    /** Returns whether changes need a writer, which this instance may lack. */
     boolean writesThrough() {
-        return writeThrough;
+        return writeThrough || cacheWithoutWriter != null;
+    }
+
+    /** Refuses all further changes that would have to reach a writer. */
+    public void refuseChanges(String cacheName) {
+        cacheWithoutWriter = cacheName;
+    }
+
+    /** @throws CacheRejectedException if this instance lacks the writer of its cache */
+    void requireWriter() {
+        String name = cacheWithoutWriter;
+        if (name != null) {
+            throw new CacheRejectedException(
+                    "cache '" + name
+                            + "' is write-through, but it was opened here without its CacheWriter. Open it with"
+                            + " createCache and its write-through configuration, before getCache or an annotated method"
+                            + " uses it; that also opens an existing cache. To drop an entry without the writer, call"
+                            + " invalidate. If the cache no longer has a writer, destroy it",
+                    new IllegalStateException("no writer"));
+        }
     }
 
     /** Returns the loader and writer, if any, which are closed with the cache. */
@@ -117,6 +141,7 @@ public final class LoaderAndWriter<K, V> {
     }
 
     private void callWriter(Consumer<CacheWriter<? super K, ? super V>> call, String what) {
+        requireWriter();
         if (writer == null) {
             throw new IllegalStateException("no writer");
         }

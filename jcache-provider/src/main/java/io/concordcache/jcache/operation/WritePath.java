@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * 6). The caller records the statistics.
  *
  * <p>Without a writer and with a standard expiry policy, a write that compares no value or version is a single command.
- * With a writer it goes through {@link WriteThrough}; a writer failure leaves the cache unchanged.
+ * With a writer it goes through {@link WriteThrough}.
  */
 public final class WritePath<K, V> {
     private static final int CHUNK = 10_000;
@@ -59,7 +59,7 @@ public final class WritePath<K, V> {
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
         this.updater = new OptimisticUpdater(client, locks, reads.clusterLocks());
-        this.writeThrough = new WriteThrough(client, expiry);
+        this.writeThrough = new WriteThrough(client, expiry, loaderAndWriter);
         this.puts = new PolicyPuts(client, expiry);
         this.locks = locks;
         this.reads = reads;
@@ -134,10 +134,8 @@ public final class WritePath<K, V> {
             reads.discardAccess(bytes);
         }
         if (loaderAndWriter.writesThrough()) {
-            return exclusively(bytes, seen -> {
-                loaderAndWriter.write(new ConcordEntry<>(key, EncodedValue.unwrap(value)));
-                return put(seen, stored, ttl);
-            });
+            return exclusively(
+                    bytes, seen -> put(seen, stored, ttl), () -> writeThrough(key, EncodedValue.unwrap(value)));
         }
         Mutation put = ttl == null ? puts.withoutRead(stored) : new Mutation.Put(stored, ttl);
         if (put != null) {
@@ -162,13 +160,10 @@ public final class WritePath<K, V> {
                     ? write(bytes, Condition.ABSENT, put, Returning.NOTHING)
                     : written;
         }
-        return change(bytes, seen -> {
-            if (seen != null && !isUnreadable(seen.value())) {
-                return null;
-            }
-            writeThrough(key, value);
-            return put(null, stored, null);
-        });
+        return change(
+                bytes,
+                seen -> seen == null || isUnreadable(seen.value()) ? put(null, stored, null) : null,
+                () -> writeThrough(key, value));
     }
 
     private boolean isUnreadable(@Nullable Bytes value) {
@@ -182,13 +177,7 @@ public final class WritePath<K, V> {
         if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
             return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forUpdate()), returning);
         }
-        return change(bytes, seen -> {
-            if (seen == null) {
-                return null;
-            }
-            writeThrough(key, value);
-            return put(seen, stored, null);
-        });
+        return change(bytes, seen -> seen == null ? null : put(seen, stored, null), () -> writeThrough(key, value));
     }
 
     /** Stores a value if the current one equals {@code oldValue}. A mismatch counts as an access. */
@@ -196,23 +185,17 @@ public final class WritePath<K, V> {
         Bytes bytes = codec.key(key);
         codec.checkValue(oldValue);
         Bytes stored = codec.value(newValue);
-        return changeIfEqual(bytes, oldValue, seen -> {
-            writeThrough(key, newValue);
-            return put(seen, stored, null);
-        });
+        return changeIfEqual(bytes, oldValue, seen -> put(seen, stored, null), () -> writeThrough(key, newValue));
     }
 
     /** Stores a value if the entry has this version. */
     public WriteResult replace(K key, long version, V value) {
         Bytes bytes = codec.key(key);
         Bytes stored = codec.value(value);
-        return change(bytes, seen -> {
-            if (seen == null || seen.version() != version) {
-                return null;
-            }
-            writeThrough(key, value);
-            return put(seen, stored, null);
-        });
+        return change(
+                bytes,
+                seen -> seen == null || seen.version() != version ? null : put(seen, stored, null),
+                () -> writeThrough(key, value));
     }
 
     /** Removes an entry. The writer is called even if there is none. */
@@ -221,20 +204,14 @@ public final class WritePath<K, V> {
         if (!loaderAndWriter.writesThrough()) {
             return write(bytes, Condition.ANY, Mutation.REMOVE, returning);
         }
-        return exclusively(bytes, seen -> {
-            loaderAndWriter.delete(key);
-            return Mutation.REMOVE;
-        });
+        return exclusively(bytes, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key));
     }
 
     /** Removes an entry if its value equals {@code oldValue}. A mismatch counts as an access. */
     public WriteResult remove(K key, V oldValue) {
         Bytes bytes = codec.key(key);
         codec.checkValue(oldValue);
-        return changeIfEqual(bytes, oldValue, seen -> {
-            deleteThrough(key);
-            return Mutation.REMOVE;
-        });
+        return changeIfEqual(bytes, oldValue, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key));
     }
 
     /** Removes an entry without calling the writer; returns whether there was one. */
@@ -278,6 +255,9 @@ public final class WritePath<K, V> {
     public WriteResult touch(K key, Expiry ttl) {
         Bytes bytes = codec.key(key);
         reads.discardAccess(bytes);
+        if (loaderAndWriter.writesThrough()) { // a touch must not end a suspension
+            return exclusively(bytes, seen -> seen == null ? null : new Mutation.Touch(ttl), null);
+        }
         return write(bytes, Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
 
@@ -288,44 +268,45 @@ public final class WritePath<K, V> {
         }
     }
 
-    private void deleteThrough(K key) {
-        if (loaderAndWriter.writesThrough()) {
-            loaderAndWriter.delete(key);
-        }
-    }
-
-    private WriteResult changeIfEqual(Bytes key, V expected, Function<EntrySnapshot, @Nullable Mutation> then) {
+    private WriteResult changeIfEqual(
+            Bytes key, V expected, Function<EntrySnapshot, @Nullable Mutation> then, Runnable writer) {
         EntrySnapshot[] different = new EntrySnapshot[1];
-        WriteResult written = change(key, seen -> {
-            different[0] = null;
-            V present = seen == null ? null : codec.readValue(seen.value());
-            if (seen == null || present == null) {
-                return null;
-            }
-            if (!present.equals(expected)) {
-                different[0] = seen;
-                return null;
-            }
-            return then.apply(seen);
-        });
+        WriteResult written = change(
+                key,
+                seen -> {
+                    different[0] = null;
+                    V present = seen == null ? null : codec.readValue(seen.value());
+                    if (seen == null || present == null) {
+                        return null;
+                    }
+                    if (!present.equals(expected)) {
+                        different[0] = seen;
+                        return null;
+                    }
+                    return then.apply(seen);
+                },
+                writer);
         if (different[0] != null) {
             reads.applyAccessExpiry(key, different[0].version());
         }
         return written;
     }
 
-    /** Runs under the replicated key lock with write-through, and optimistically otherwise. */
-    private WriteResult change(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
-        return loaderAndWriter.writesThrough() ? exclusively(key, then) : optimistically(key, then);
+    /** Runs under the replicated key lock with write-through, and optimistically otherwise. The writer runs only with write-through, and for a mutation. */
+    private WriteResult change(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then, Runnable writer) {
+        return loaderAndWriter.writesThrough() ? exclusively(key, then, writer) : optimistically(key, then);
     }
 
     private WriteResult optimistically(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
         return written(updater.decide(key, seen -> new Decision<>(then.apply(seen), seen)));
     }
 
-    private WriteResult exclusively(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
+    private WriteResult exclusively(
+            Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then, @Nullable Runnable writer) {
         return written(locks.runWrite(
-                client.cacheId(), key, () -> writeThrough.decide(key, seen -> new Decision<>(then.apply(seen), seen))));
+                client.cacheId(),
+                key,
+                () -> writeThrough.decide(key, seen -> new Decision<>(then.apply(seen), seen, false, writer))));
     }
 
     private static WriteResult written(UpdateResult<@Nullable EntrySnapshot> decided) {
@@ -358,7 +339,7 @@ public final class WritePath<K, V> {
         try (WriteThrough.Locks held = writeThrough.lockAll(
                 writes.values().stream().map(Map.Entry::getKey).toList())) {
             try {
-                loaderAndWriter.writeAll(entries);
+                held.callWrite(() -> loaderAndWriter.writeAll(entries));
             } catch (CacheWriterException | VirtualMachineError e) {
                 entries.forEach(entry -> writes.remove(entry.getKey()));
                 var _ = putAll(held, writes.values());
@@ -396,7 +377,7 @@ public final class WritePath<K, V> {
         Collection<K> toDelete = new HashSet<>(bytes.keySet());
         try (WriteThrough.Locks held = writeThrough.lockAll(bytes.values())) {
             try {
-                loaderAndWriter.deleteAll(toDelete);
+                held.callDelete(() -> loaderAndWriter.deleteAll(toDelete));
             } catch (CacheWriterException | VirtualMachineError e) {
                 toDelete.forEach(bytes::remove);
                 var _ = drop(held, bytes.values());

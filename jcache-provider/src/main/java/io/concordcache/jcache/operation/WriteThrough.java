@@ -6,9 +6,11 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,9 +19,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.cache.CacheException;
@@ -27,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Performs changes that go to a cache writer first. Each runs once, under the replicated locks of its keys, so the
- * writer and the cache see changes in the same order on all nodes. Once the writer has succeeded, the change has taken
- * effect, and the cache holds either its value or none.
+ * writer and the cache see changes in the same order on all nodes. The entries are suspended before the writer runs, so the cache
+ * then holds either the new value or none, however the call ends. See docs/adr/0032-guarded-loads.md.
  */
 final class WriteThrough {
     /** The number of locks requested at a time. */
@@ -38,35 +42,25 @@ final class WriteThrough {
 
     private final CacheClient client;
     private final ExpiryEvaluator expiry;
+    private final LoaderAndWriter<?, ?> loaderAndWriter;
+    private final EntrySuspender suspender;
 
-    WriteThrough(CacheClient client, ExpiryEvaluator expiry) {
+    WriteThrough(CacheClient client, ExpiryEvaluator expiry, LoaderAndWriter<?, ?> loaderAndWriter) {
         this.client = client;
         this.expiry = expiry;
+        this.loaderAndWriter = loaderAndWriter;
+        this.suspender = new EntrySuspender(client, expiry);
     }
 
     /**
-     * A replicated key lock.
-     *
-     * @param version the entry's version when it was locked, or 0 if there was none
-     * @param stamp the timestamp after which no other node may have written the key
-     */
-    record Lock(Bytes key, long token, long version, long stamp) {}
-
-    private Lock granted(Bytes key, Outcome granted) {
-        return new Lock(key, granted.afterVersion(), granted.beforeVersion(), client.loadStamp(granted.afterVersion()));
-    }
-
-    /**
-     * Runs a decision under the key lock. To change the entry, the decision either calls the writer or returns it in
-     * {@link Decision#writer}. In the latter case, if half of the lock's TTL has elapsed, the lock is reacquired before
-     * the writer runs, and the decision runs again if the entry has changed.
+     * Runs a decision under the key lock. If half of the lock's TTL has elapsed by then, the lock is reacquired before
+     * the {@link Decision#writer} runs, and the decision runs again if the entry has changed.
      */
     <R> UpdateResult<R> decide(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
-        try (Locks held = new Locks()) {
-            Outcome granted = held.lock(key);
+        try (Locks held = new Locks(client.lockMillis())) {
+            EntrySnapshot seen = held.lock(key);
             for (int run = 1; ; run++) {
                 long began = System.nanoTime();
-                EntrySnapshot seen = EntrySnapshot.of(granted);
                 Decision<R> made = decision.apply(seen);
                 Mutation mutation = made.mutation();
                 if (mutation == null) {
@@ -78,21 +72,27 @@ final class WriteThrough {
                 Runnable writer = made.writer();
                 if (writer != null
                         && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) > client.lockMillis() / 2) {
-                    Lock before = held.of(key);
+                    LockedKey before = held.of(key);
                     held.close();
-                    granted = held.lock(key);
-                    if (!held.isUnwrittenSince(key, before.version, before.stamp)) {
+                    seen = held.lock(key);
+                    if (!held.isUnwrittenSince(key, before.version(), before.stamp())) {
                         requireAnotherRun(run);
                         continue;
                     }
                 }
                 if (writer != null) {
-                    writer.run();
+                    if (mutation instanceof Mutation.Remove) {
+                        held.callDelete(writer);
+                    } else {
+                        held.callWrite(writer);
+                    }
                 }
                 long version = held.commit(Map.of(key, mutation)).get(0).afterVersion();
                 return UpdateResult.written(
                         made.result(),
-                        new Outcome(Outcome.Status.HELD, granted.beforeVersion(), granted.beforeValue(), version));
+                        seen == null
+                                ? new Outcome(Outcome.Status.HELD, 0, null, version)
+                                : new Outcome(Outcome.Status.HELD, seen.version(), seen.value(), version));
             }
         }
     }
@@ -111,19 +111,19 @@ final class WriteThrough {
      * did.
      */
     boolean putLoaded(Bytes key, Bytes value, long stamp, Runnable writer) {
-        try (Locks held = new Locks()) {
-            long version = held.lock(key).beforeVersion();
+        try (Locks held = new Locks(client.lockMillis())) {
+            boolean isAbsent = held.lock(key) == null;
             if (!held.isLoadCurrent(key, stamp)) {
                 client.loads().refused.increment();
-                if (version == 0) {
+                if (isAbsent) {
                     client.loadObserver().onRefused(stamp);
                 }
                 return false;
             }
             client.loadObserver().onStored();
-            writer.run();
+            held.callWrite(writer);
             var _ = held.commit(
-                    Map.of(key, new Mutation.Put(value, version == 0 ? expiry.forCreation() : expiry.forUpdate())));
+                    Map.of(key, new Mutation.Put(value, isAbsent ? expiry.forCreation() : expiry.forUpdate())));
             return true;
         }
     }
@@ -131,12 +131,11 @@ final class WriteThrough {
     /** Locks the keys in ascending order, to avoid deadlocks. */
     Locks lockAll(Collection<Bytes> keys) {
         List<Bytes> sorted = List.copyOf(new TreeSet<>(keys));
-        long millis = client.lockMillis() + sorted.size();
-        Locks held = new Locks();
+        Locks held = new Locks(client.lockMillis() + sorted.size());
         try {
             while (held.locks.size() < sorted.size()) {
                 int from = held.locks.size();
-                held.lockPrefix(sorted.subList(from, Math.min(sorted.size(), from + LOCK_CHUNK)), millis);
+                var _ = held.lockPrefix(sorted.subList(from, Math.min(sorted.size(), from + LOCK_CHUNK)));
             }
             return held;
         } catch (RuntimeException | Error e) {
@@ -145,38 +144,84 @@ final class WriteThrough {
         }
     }
 
-    /** The locks held by one thread. Closing releases those that no write has released. */
+    /** The locks held by one thread. Closing releases those that no write has released, and handles the failure of their writer. */
     final class Locks implements AutoCloseable {
-        private final Map<Bytes, Lock> locks = new HashMap<>();
+        private final Map<Bytes, LockedKey> locks = new HashMap<>();
+        private final long millis;
 
-        /** Acquires the locks up to the first that another holder has, and waits for that one. */
-        private void lockPrefix(List<Bytes> keys, long millis) {
+        /** Ends the suspension of the keys that are not committed; null while there is nothing to end. */
+        private @Nullable Consumer<Collection<LockedKey>> afterFailure;
+
+        private Locks(long millis) {
+            this.millis = millis;
+        }
+
+        /** Acquires the locks up to the first that another holder has, and waits for that one. Returns their entries. */
+        private List<@Nullable EntrySnapshot> lockPrefix(List<Bytes> keys) {
             List<CompletableFuture<List<Outcome>>> asked = keys.stream()
                     .map(key -> client.submit(new Command.LockKey(client.cacheId(), key, millis)))
                     .toList();
-            int next = 0;
+            List<@Nullable EntrySnapshot> seen = new ArrayList<>();
             try {
-                for (; next < keys.size(); next++) {
-                    Outcome outcome = client.await(asked.get(next));
+                // A lock does not report the expiry time. Reading it while the request travels saves a round trip.
+                for (Entry read : client.getAllStored(keys)) {
+                    Outcome outcome = client.await(asked.get(seen.size()));
                     if (!outcome.held()) {
                         break;
                     }
-                    locks.put(keys.get(next), granted(keys.get(next), outcome));
+                    seen.add(add(keys.get(seen.size()), outcome, read));
                 }
             } finally {
-                for (int i = next; i < keys.size(); i++) {
+                for (int i = seen.size(); i < keys.size(); i++) {
                     client.unlockIfGranted(keys.get(i), asked.get(i));
                 }
             }
-            if (next < keys.size()) {
-                var _ = lock(keys.get(next));
+            if (seen.size() < keys.size()) {
+                Bytes key = keys.get(seen.size());
+                seen.add(add(key, client.lock(key), null));
             }
+            return seen;
         }
 
-        private Outcome lock(Bytes key) {
-            Outcome outcome = client.lock(key);
-            locks.put(key, granted(key, outcome));
-            return outcome;
+        private @Nullable EntrySnapshot lock(Bytes key) {
+            return lockPrefix(List.of(key)).get(0);
+        }
+
+        /** Records a granted lock, and returns its entry. Evicts one that an earlier holder has left suspended. */
+        private @Nullable EntrySnapshot add(Bytes key, Outcome granted, @Nullable Entry readBefore) {
+            long token = granted.afterVersion();
+            long stamp = client.loadStamp(token);
+            locks.put(key, new LockedKey(key, token, 0, Expiry.NEVER, stamp));
+            if (!granted.existed()) {
+                return null;
+            }
+            Entry entry = Suspension.hide(readBefore);
+            if (entry == null || entry.version() != granted.beforeVersion()) {
+                entry = Suspension.hide(client.getAllStored(List.of(key)).get(0));
+            }
+            if (entry == null) {
+                client.evict(key, granted.beforeVersion());
+            } else {
+                locks.put(key, new LockedKey(key, token, entry.version(), entry.expiresAtMillis(), stamp));
+            }
+            return EntrySnapshot.of(entry);
+        }
+
+        /** Runs the writer's write. If that fails, it may have changed the rows all the same, so their entries are dropped. */
+        void callWrite(Runnable writer) {
+            runSuspended(writer, suspender::discard);
+        }
+
+        /** Runs the writer's delete. If that fails and no loader can bring the entries back, they stay, as the TCK requires. */
+        void callDelete(Runnable writer) {
+            runSuspended(writer, loaderAndWriter.mayLoad() ? suspender::discard : suspender::resume);
+        }
+
+        private void runSuspended(Runnable writer, Consumer<Collection<LockedKey>> ending) {
+            loaderAndWriter.requireWriter();
+            suspender.suspend(locks.values(), millis);
+            afterFailure = ending;
+            SuspendedReads.runAsWriter(client.cacheId(), Set.copyOf(locks.keySet()), writer);
         }
 
         /**
@@ -184,22 +229,22 @@ final class WriteThrough {
          * timestamp.
          */
         private boolean isUnwrittenSince(Bytes key, long version, long stamp) {
-            Lock lock = of(key);
-            return lock.version == version
+            LockedKey lock = of(key);
+            return lock.version() == version
                     && (version != 0
-                            || client.write(client.absenceCheck(key, stamp, lock.token))
+                            || client.write(client.absenceCheck(key, stamp, lock.token()))
                                     .held());
         }
 
         /** Returns whether a locked key has not been written after a load timestamp. Only a shard can compare its versions with that. */
         private boolean isLoadCurrent(Bytes key, long stamp) {
-            Lock lock = of(key);
-            if (lock.version != 0 && isPartitioned()) {
+            LockedKey lock = of(key);
+            if (lock.version() != 0 && isPartitioned()) {
                 Mutation nothing = new Mutation.Touch(Expiry.UNCHANGED);
                 return client.write(write(lock, nothing).when(new Condition.UnwrittenSince(stamp)))
                         .held();
             }
-            return lock.version <= stamp && isUnwrittenSince(key, lock.version, stamp);
+            return lock.version() <= stamp && isUnwrittenSince(key, lock.version(), stamp);
         }
 
         private boolean isPartitioned() {
@@ -207,21 +252,21 @@ final class WriteThrough {
         }
 
         boolean existed(Bytes key) {
-            return of(key).version != 0;
+            return of(key).version() != 0;
         }
 
-        private Lock of(Bytes key) {
+        private LockedKey of(Bytes key) {
             return Objects.requireNonNull(locks.get(key));
         }
 
-        private <R> UpdateResult<R> load(Lock lock, Mutation put, R result, @Nullable EntrySnapshot seen) {
+        private <R> UpdateResult<R> load(LockedKey lock, Mutation put, R result, @Nullable EntrySnapshot seen) {
             Outcome outcome = CacheClient.unlessFull(
                     () -> client.tryWrites(List.of(write(lock, put))).get(0));
             if (outcome == null) {
                 return UpdateResult.unchanged(result, seen);
             }
             if (outcome.held()) {
-                locks.remove(lock.key);
+                locks.remove(lock.key());
                 return UpdateResult.written(result, outcome);
             }
             client.loads().refused.increment();
@@ -237,35 +282,42 @@ final class WriteThrough {
          */
         List<Outcome> commit(Map<Bytes, Mutation> changes) {
             List<Command.Write> writes = new ArrayList<>();
-            changes.forEach((key, mutation) -> writes.add(write(of(key), mutation)));
+            changes.forEach((key, mutation) -> writes.add(write(of(key), suspender.resuming(of(key), mutation))));
             try {
-                return CacheClient.uninterruptibly(() -> commit(writes));
+                return CacheClient.uninterruptibly(() -> commit(writes, changes));
             } catch (CacheException e) {
+                afterFailure = null; // the entries stay suspended
                 writes.forEach(write -> {
                     var _ = client.send(removal(write));
                 });
                 throw e instanceof CacheUnavailableException
                         ? new CacheOutcomeUnknownException(
-                                "the writer has made the change, but the cache may still hold the old value; remove the key: "
+                                "the writer has made the change, but the cache may not have stored it: "
                                         + e.getMessage(),
                                 e)
                         : e;
             }
         }
 
-        private List<Outcome> commit(List<Command.Write> writes) {
+        private List<Outcome> commit(List<Command.Write> writes, Map<Bytes, Mutation> changes) {
             List<Outcome> outcomes = CacheClient.unlessFull(() -> applyTogether(writes));
             if (outcomes == null) {
                 var _ = apply(writes.stream().map(this::removal).toList());
             }
             List<Outcome> settled = new ArrayList<>(writes.size());
             for (int i = 0; i < writes.size(); i++) {
-                Lock lock = of(writes.get(i).key());
+                LockedKey lock = of(writes.get(i).key());
                 long version = outcomes == null
-                        ? lock.token
+                        ? lock.token()
                         : outcomes.get(i).held() ? outcomes.get(i).afterVersion() : repair(lock, writes.get(i));
-                settled.add(new Outcome(Outcome.Status.HELD, lock.version, null, version));
-                locks.remove(lock.key);
+                if (outcomes != null
+                        && outcomes.get(i).held()
+                        && outcomes.get(i).existed()
+                        && suspender.keepsExpiryTime(lock, Objects.requireNonNull(changes.get(lock.key())))) {
+                    suspender.restoreExpiryTime(lock, version);
+                }
+                settled.add(new Outcome(Outcome.Status.HELD, lock.version(), null, version));
+                locks.remove(lock.key());
             }
             return settled;
         }
@@ -294,9 +346,9 @@ final class WriteThrough {
         }
 
         private Command.Write evenIfGone(Command.Write write, PolicyPuts puts) {
-            Lock lock = of(write.key());
-            return lock.version != 0 && write.then() instanceof Mutation.Put put
-                    ? write(lock, puts.expectingUpdate(put)).when(new Condition.UnwrittenSince(lock.token))
+            LockedKey lock = of(write.key());
+            return lock.version() != 0 && write.then() instanceof Mutation.Put put
+                    ? write(lock, puts.expectingUpdate(put)).when(new Condition.UnwrittenSince(lock.token()))
                     : write;
         }
 
@@ -309,12 +361,12 @@ final class WriteThrough {
          * the value if the entry merely disappeared; otherwise the order of the changes is unknown, and removing the
          * entry is the only safe choice. Returns a version.
          */
-        private long repair(Lock lock, Command.Write failed) {
-            if ((lock.version != 0 || isPartitioned()) && failed.then() instanceof Mutation.Put put) {
-                Expiry ttl = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
+        private long repair(LockedKey lock, Command.Write failed) {
+            if ((lock.version() != 0 || isPartitioned()) && failed.then() instanceof Mutation.Put put) {
+                Expiry ttl = put.onCreation().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.onCreation();
                 // Slots that move to a shard invalidate its load timestamps, but a lock moves with its key.
                 Condition absent =
-                        isPartitioned() ? new Condition.AbsentUnderLock() : new Condition.AbsentSince(lock.stamp);
+                        isPartitioned() ? new Condition.AbsentUnderLock() : new Condition.AbsentSince(lock.stamp());
                 Outcome created = CacheClient.unlessFull(() -> client.write(
                         write(lock, new Mutation.Put(put.value(), ttl)).when(absent)));
                 if (created != null && created.held()) {
@@ -322,14 +374,16 @@ final class WriteThrough {
                 }
             }
             var _ = client.write(removal(failed));
-            return lock.token;
+            return lock.token();
         }
 
-        private Command.Write write(Lock lock, Mutation then) {
+        private Command.Write write(LockedKey lock, Mutation then) {
             Condition when = then instanceof Mutation.Remove
                     ? Condition.ANY
-                    : lock.version == 0 ? new Condition.AbsentSince(lock.stamp) : new Condition.VersionIs(lock.version);
-            return new Command.Write(client.cacheId(), lock.key, when, then, Returning.NOTHING, lock.token);
+                    : lock.version() == 0
+                            ? new Condition.AbsentSince(lock.stamp())
+                            : new Condition.VersionIs(lock.version());
+            return new Command.Write(client.cacheId(), lock.key(), when, then, Returning.NOTHING, lock.token());
         }
 
         private Command.Write removal(Command.Write of) {
@@ -339,8 +393,18 @@ final class WriteThrough {
 
         @Override
         public void close() {
-            locks.values().forEach(lock -> client.unlock(lock.key, lock.token));
-            locks.clear();
+            Consumer<Collection<LockedKey>> ending = afterFailure;
+            try {
+                if (ending != null && !locks.isEmpty()) {
+                    var _ = CacheClient.uninterruptibly(() -> {
+                        ending.accept(locks.values());
+                        return true;
+                    });
+                }
+            } finally {
+                locks.values().forEach(lock -> client.unlock(lock.key(), lock.token()));
+                locks.clear();
+            }
         }
     }
 }

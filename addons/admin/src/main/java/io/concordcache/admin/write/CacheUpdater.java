@@ -10,6 +10,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.WriterAttribute;
 import java.util.List;
 
 /**
@@ -17,7 +18,8 @@ import java.util.List;
  *
  * <p>A returned outcome is either held, or failed because the write's own condition did not hold. A locked key throws {@link
  * KeyLockedException}, a destroyed cache {@link RequestRejectedException}, and the store's exceptions pass through. A put without
- * an expiry of its own follows the cache's current definition. Thread-safe; every method blocks.
+ * an expiry of its own follows the cache's current definition. A write-through cache refuses puts, which would miss its writer; a
+ * removal only drops the cached copy. Thread-safe; every method blocks.
  */
 public final class CacheUpdater {
     private final CacheStore store;
@@ -30,7 +32,7 @@ public final class CacheUpdater {
 
     /** Writes one key. */
     public Outcome write(Bytes key, Condition when, Mutation then) {
-        return checked(store.execute(withCurrentExpiry(new Command.Write(cache.id(), key, when, then))));
+        return checked(store.execute(prepared(new Command.Write(cache.id(), key, when, then))));
     }
 
     /**
@@ -41,8 +43,7 @@ public final class CacheUpdater {
         if (batch.writes().isEmpty()) {
             return List.of();
         }
-        List<Command.Write> writes =
-                batch.writes().stream().map(this::withCurrentExpiry).toList();
+        List<Command.Write> writes = batch.writes().stream().map(this::prepared).toList();
         return store.executeAll(new Command.Batch(cache.id(), writes)).stream()
                 .map(this::checked)
                 .toList();
@@ -58,7 +59,13 @@ public final class CacheUpdater {
         checked(Definitions.destroy(store, cache));
     }
 
-    private Command.Write withCurrentExpiry(Command.Write write) {
+    private Command.Write prepared(Command.Write write) {
+        if (write.then() instanceof Mutation.Put && WriterAttribute.needsWriter(cache.definition())) {
+            throw new RequestRejectedException(
+                    RequestRejectedException.Reason.FORBIDDEN,
+                    "the cache '" + cache.definition().name() + "' is write-through, and only the application has its"
+                            + " writer; put the value through the application, or change the database and remove the entry");
+        }
         return Definitions.resolveExpiry(cache, write);
     }
 

@@ -17,7 +17,7 @@ public enum CacheProperty {
     /** The expiry rule, or the application's expiry policy. */
     TIME_TO_LIVE("time-to-live");
 
-    /** The attribute that records whether a cache's creator had a loader or a writer. Informational, like an origin. */
+    /** The attribute that records whether a cache's creator had a loader, or any node a writer; see {@link WriterAttribute}. */
     public static final String CREATED_WITH = "created-with";
 
     /** The attribute that records which setting decided whether a cache is partitioned; absent if none did. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,27 @@ public final class Definitions {
     public static Changed request(
             CacheStore store, String name, UnaryOperator<CacheDefinition> requested, Supplier<String> by) {
         return update(store, name, inForce -> applyRequested(inForce, requested), by);
+    }
+
+    /**
+     * Sets an attribute of an existing cache, so that later changes keep it.
+     *
+     * @param by describes who makes the change; called only if something changes
+     * @throws RequestRejectedException if there is no such cache, or the caller may not change it
+     * @throws StoreException if the store does not respond
+     */
+    public static Changed setAttribute(
+            CacheStore store, String name, String attribute, String value, Supplier<String> by) {
+        UnaryOperator<CacheDefinition> set = from -> {
+            TreeMap<String, String> attributes = new TreeMap<>(from.attributes());
+            attributes.put(attribute, value);
+            return new CacheDefinition(from.name(), from.expiry(), from.maxEntries(), from.maxBytes(), attributes);
+        };
+        return update(
+                store,
+                name,
+                inForce -> new Next(set.apply(Amendment.plain(inForce)), set.apply(Amendment.asked(inForce))),
+                by);
     }
 
     private static Next applyRequested(CacheDefinition inForce, UnaryOperator<CacheDefinition> requested) {
