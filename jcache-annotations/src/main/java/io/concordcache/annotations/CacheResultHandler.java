@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
@@ -28,6 +29,7 @@ final class CacheResultHandler<A extends Annotation> {
     private final SingleFlight flights;
     private final OutagePolicy outages;
     private final AsyncCalls<A> calls;
+    private final ValueType exceptionType;
     private final AtomicBoolean warnedOfRefresh = new AtomicBoolean();
 
     CacheResultHandler(ResolvedMethod<A> resolved, Shared shared) {
@@ -38,6 +40,7 @@ final class CacheResultHandler<A extends Annotation> {
         this.flights = shared.flights;
         this.outages = shared.outages;
         this.calls = new AsyncCalls<>(resolved, transactions, completions.order);
+        this.exceptionType = ValueType.thrownBy(method.getMethod());
     }
 
     /** Records whether the method has been invoked. */
@@ -107,7 +110,7 @@ final class CacheResultHandler<A extends Annotation> {
         Cache<GeneratedCacheKey, Throwable> exceptions =
                 resolved.exceptionResolver == null ? null : resolved.cacheUnlessFull(resolved.exceptionResolver, call);
         CacheTransaction.Lookup own = transactions.lookUp(cache, key);
-        Object cached = own == null ? cached(cache, key) : own.value();
+        Object cached = own == null ? cached(cache, key, resolved.resultType(call)) : own.value();
         if (cached != null) {
             resolved.meter.hit();
             if (own == null && Providers.access(cache).needsRefreshes()) {
@@ -117,7 +120,7 @@ final class CacheResultHandler<A extends Annotation> {
         }
         if (exceptions != null) {
             CacheTransaction.Lookup ownException = transactions.lookUp(exceptions, key);
-            if ((ownException == null ? cached(exceptions, key) : ownException.value())
+            if ((ownException == null ? cached(exceptions, key, exceptionType) : ownException.value())
                     instanceof Throwable exception) {
                 resolved.meter.hit();
                 throw SingleFlight.asException(exception);
@@ -135,9 +138,9 @@ final class CacheResultHandler<A extends Annotation> {
                 : flights.run(cache, key, once, computation);
     }
 
-    private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
+    private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key, ValueType type) {
         try {
-            V value = outages.lookUp(cache, key);
+            V value = outages.lookUp(cache, key, type);
             outages.onLookupSucceeded(cache);
             return value;
         } catch (RuntimeException e) {
@@ -184,8 +187,8 @@ final class CacheResultHandler<A extends Annotation> {
             if (!method.isAsynchronous()) {
                 request(cache).awaitCommit();
             }
-            Object cached = cached(cache, key);
-            Throwable exception = cached != null || exceptions == null ? null : cached(exceptions, key);
+            Object cached = cached(cache, key, resolved.resultType(call));
+            Throwable exception = cached != null || exceptions == null ? null : cached(exceptions, key, exceptionType);
             if (exception != null) {
                 throw SingleFlight.asException(exception);
             }

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.Providers;
@@ -28,8 +29,8 @@ final class OutagePolicy {
 
     /** Reads a value within the read timeout, if there is one. */
     @SuppressWarnings("unchecked") // it is that cache's value
-    <K, V> @Nullable V lookUp(Cache<K, V> cache, K key) {
-        return (V) Providers.access(cache).get(key, readTimeout);
+    <K, V> @Nullable V lookUp(Cache<K, V> cache, K key, ValueType type) {
+        return (V) Providers.access(cache).get(key, type, readTimeout);
     }
 
     CacheTarget.OnUnstorable onUnstorable() {

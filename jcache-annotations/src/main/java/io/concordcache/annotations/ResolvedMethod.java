@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.key.LenientRecords;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.Providers;
@@ -40,6 +41,9 @@ final class ResolvedMethod<A extends Annotation> {
 
     /** The cache to which the method's value type was last declared. */
     private volatile @Nullable Cache<?, ?> declaredTo;
+
+    /** Null until the first lookup, which gives the bean's class. */
+    private volatile @Nullable ValueType resultType;
 
     /** Obtains beans from the container, which may call annotated methods in turn. */
     ResolvedMethod(
@@ -86,6 +90,16 @@ final class ResolvedMethod<A extends Annotation> {
                     method + ": " + operation + " of " + asked.getClass().getName() + " returned null");
         }
         return answer;
+    }
+
+    /** Returns the type that a hit must have. */
+    ValueType resultType(CallContext<A> call) {
+        ValueType known = resultType;
+        if (known == null) {
+            known = ValueType.of(method.genericValueType(), call.getTarget().getClass());
+            resultType = known;
+        }
+        return known;
     }
 
     boolean wasOpened() {

@@ -2,6 +2,7 @@ package io.concordcache.annotations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import java.io.Serializable;
 import java.lang.reflect.Method;
@@ -71,6 +72,75 @@ class MethodValuesTest {
             }
         }
         assertThat(shop.calls).isEqualTo(1);
+    }
+
+    static class Failure extends Exception {
+        transient String detail;
+
+        Failure(String detail) {
+            this.detail = detail;
+        }
+    }
+
+    /** Its subclasses stand for the versions of one bean. */
+    public static class Finder<T> {
+        @CacheResult(cacheName = "found", exceptionCacheName = "failures")
+        public List<T> find(String key) throws Failure {
+            throw new UnsupportedOperationException();
+        }
+
+        @CacheResult(cacheName = "found", exceptionCacheName = "failures")
+        public List<T> findQuietly(String key) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Returns the result or the exception. */
+    private Object outcome(CacheMethods methods, Finder<?> bean, String name, String key, Object ofMethod) {
+        try {
+            return methods.call(Finder.class.getMethod(name, String.class), bean, new Object[] {key}, () -> {
+                if (ofMethod instanceof Exception failure) {
+                    throw failure;
+                }
+                return ofMethod;
+            });
+        } catch (Exception e) {
+            return e;
+        }
+    }
+
+    @Test
+    void anEntryOfAnotherTypeIsReplaced() {
+        Finder<String> names = new Finder<>() {};
+        Finder<Long> numbers = new Finder<>() {};
+        try (CacheMethods methods = new CacheMethods(components(), AnnotationSettings.DEFAULTS, null)) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(outcome(methods, names, "find", "key", List.of("a"))).isEqualTo(List.of("a"));
+                assertThat(outcome(methods, names, "find", "key", List.of("miss")))
+                        .isEqualTo(List.of("a"));
+                assertThat(outcome(methods, numbers, "find", "key", List.of(1L)))
+                        .isEqualTo(List.of(1L));
+                assertThat(outcome(methods, numbers, "find", "key", List.of(2L)))
+                        .isEqualTo(List.of(1L));
+            }
+        }
+    }
+
+    @Test
+    void anExceptionIsAHitOnlyIfItIsCompleteAndDeclared() {
+        Finder<String> bean = new Finder<>() {};
+        List<String> miss = List.of("miss");
+        try (CacheMethods methods = new CacheMethods(components(), AnnotationSettings.DEFAULTS, null)) {
+            manager.unwrap(ConcordCacheManager.class).declareValueType("failures", Failure.class);
+            outcome(methods, bean, "find", "complete", new Failure(null));
+            assertThat(outcome(methods, bean, "find", "complete", miss)).isInstanceOf(Failure.class);
+            assertThat(outcome(methods, bean, "findQuietly", "complete", miss)).isEqualTo(miss);
+
+            Failure lossy = new Failure("detail");
+            assertThat(outcome(methods, bean, "find", "lossy", lossy)).isSameAs(lossy);
+            assertThat(lossy).hasNoSuppressedExceptions();
+            assertThat(outcome(methods, bean, "find", "lossy", miss)).isEqualTo(miss);
+        }
     }
 
     private Components components() {

@@ -4,10 +4,12 @@ import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.LoadObserver;
 import io.concordcache.jcache.operation.Refresher;
+import io.concordcache.jcache.operation.ResultReader;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -15,7 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -124,33 +128,50 @@ public final class AnnotationSupport {
     }
 
     /** Like {@link ConcordCache#get(Object, Function)} with the lookup of {@link #get}, but never runs this loader in the background. */
-    public @Nullable Object getOrLoad(Object key, Supplier<@Nullable Object> loader) {
-        return getOrLoad(key, null, loader);
-    }
-
-    /** The same with a read timeout, as for {@link #get}. */
-    public @Nullable Object getOrLoad(Object key, @Nullable Duration readTimeout, Supplier<@Nullable Object> loader) {
+    public @Nullable Object getOrLoad(
+            Object key, ValueType type, @Nullable Duration readTimeout, Supplier<@Nullable Object> loader) {
         ReadDeadline deadline = manager().readDeadline(readTimeout);
         return cache.<@Nullable Object>traced(
-                "get", () -> cache.getOrLoad(key, cache.results, deadline, missed -> loader.get()));
+                "get", () -> cache.getOrLoad(key, cache.results.expecting(type), deadline, missed -> loader.get()));
     }
 
     /**
-     * Like {@link ConcordCache#get(Object)}, but misses an entry that may have returned with a restore or a rollback.
+     * Like {@link ConcordCache#get(Object)}, but misses an entry that may have returned with a restore or a rollback, or that could differ from a result of this type.
      *
      * @param readTimeout makes the read fail as in an outage if a cluster is slower; zero adapts it to the usual response time
      */
-    public @Nullable Object get(Object key, @Nullable Duration readTimeout) {
+    public @Nullable Object get(Object key, ValueType type, @Nullable Duration readTimeout) {
         return cache.read(
-                key, null, cache.results, readTimeout == null ? null : manager().readDeadline(readTimeout));
+                key,
+                null,
+                cache.results.expecting(type),
+                readTimeout == null ? null : manager().readDeadline(readTimeout));
     }
 
     /** Like {@link #get}, but counts as no access, and calls no loader. */
-    public @Nullable Object peek(Object key) {
-        return cache.getVersioned(key)
-                .filter(entry -> cache.results.accepts(components.codec.key(key), entry.version()))
-                .map(Versioned::value)
-                .orElse(null);
+    public @Nullable Object peek(Object key, ValueType type) {
+        cache.checkOpen(key);
+        Entry entry = components.reads.peek(key);
+        if (entry == null) {
+            return null;
+        }
+        Bytes bytes = components.codec.key(key);
+        return cache.results.accepts(bytes, entry.version())
+                ? components.reads.results().read(bytes, entry, type)
+                : null;
+    }
+
+    /** Returns the actions of a load, which first make room if a lookup has rejected the key's entry. */
+    Function<Object, BooleanSupplier> replacingRejected(Object key, Load<Object> load) {
+        ResultReader<Object> results = components.reads.results();
+        Runnable evict = results.hasRejected() ? results.evictionOf(components.codec.key(key)) : () -> {};
+        return value -> {
+            BooleanSupplier store = load.prepare(value);
+            return () -> {
+                evict.run();
+                return store.getAsBoolean();
+            };
+        };
     }
 
     /** Returns whether a read timeout has caused this failure, which is then already logged. */

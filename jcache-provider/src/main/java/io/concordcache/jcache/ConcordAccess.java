@@ -6,6 +6,7 @@ import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.ValueSnapshot;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.DirectPuts;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** The {@link CacheAccess} for Concord's caches. */
 record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport support) implements CacheAccess {
     @Override
-    public @Nullable Object get(Object key, @Nullable Duration readTimeout) {
-        return support.get(key, readTimeout);
+    public @Nullable Object get(Object key, ValueType type, @Nullable Duration readTimeout) {
+        return support.get(key, type, readTimeout);
     }
 
     @Override
@@ -75,10 +76,7 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public @Nullable Object prepare(Object key, Object value, Consumer<String> onLoss) {
-        if (!holdsMethodResults()) {
-            return value;
-        }
-        String ambiguity = findAmbiguity(key);
+        String ambiguity = holdsMethodResults() ? findAmbiguity(key) : null;
         EncodedValue encoded = ambiguity == null ? support.codec().encodeChecked(value) : null;
         String loss = encoded == null ? ambiguity : encoded.loss();
         if (loss != null) {
@@ -160,7 +158,9 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
         return new Snapshot() {
             @Override
             public @Nullable Object restore() {
-                return support.codec().readValue(snapshot.encoded().bytes());
+                Bytes bytes = snapshot.encoded().bytes();
+                Object restored = support.codec().readValue(bytes);
+                return restored == null ? null : new EncodedValue(support.codec(), restored, bytes, null);
             }
 
             @Override
@@ -205,13 +205,13 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     @Override
     public Load beginLoad(Object key, long stamp) {
         var load = support.beginLoadAt(key, stamp);
-        return new Load(load::prepare, load::isCurrent);
+        return new Load(support.replacingRejected(key, load), load::isCurrent);
     }
 
     @Override
     public Load beginReadThrough(Object key, long stamp) {
         var load = support.beginReadThroughAt(key, stamp);
-        return new Load(load::prepare, load::isCurrent);
+        return new Load(support.replacingRejected(key, load), load::isCurrent);
     }
 
     @Override

@@ -174,7 +174,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         V value = deadline == null ? reads.find(key, level, hits) : reads.findWithin(deadline, key, level, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
-                ? events.<@Nullable V>awaitingListeners(key, () -> components.loads.readThrough(key))
+                ? events.<@Nullable V>awaitingListeners(
+                        key, () -> components.loads.readThrough(key, ReadPath.expectedBy(hits)))
                 : value;
     }
 
@@ -481,7 +482,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value != null
                 ? value
-                : events.<@Nullable V>awaitingListeners(key, () -> components.loads.load(key, loader));
+                : events.<@Nullable V>awaitingListeners(
+                        key, () -> components.loads.load(key, loader, ReadPath.expectedBy(hits)));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.concordcache.raft.marshal.compress.CompressingMarshaller;
 import io.concordcache.raft.marshal.format.ValueFormat;
 import io.concordcache.raft.marshal.json.JsonMarshaller;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
+import io.concordcache.raft.marshal.result.ResultMarshaller;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,16 +47,13 @@ final class MarshallerSelector {
         if (values == null) {
             values = new DeclaredTypesMarshaller(
                     () -> manager.declaredTypes(cacheName),
-                    declared -> new CompressingMarshaller(
-                            plain(cacheSettings.marshaller(), forValues(standard, declared, settings), types, declared),
-                            cacheSettings.compression(),
-                            Math.toIntExact(cacheSettings.compressionThreshold()),
-                            settings.maxValueBytes()));
+                    declared -> forValues(standard, types, declared, cacheSettings, settings));
         } else if (cacheSettings.marshaller() != ValueFormat.JAVA) {
             LOG.warn("Cache '{}' has a valueMarshaller, so the setting marshaller does not apply to it", cacheName);
         }
         if (values instanceof StandardMarshaller own) {
-            values = forValues(own, Set.of(), settings);
+            StandardMarshaller complete = keepingInheritedFields(own, settings);
+            values = new ResultMarshaller(complete, complete);
         }
         return new EntryCodec<>(
                 cacheName,
@@ -65,21 +63,22 @@ final class MarshallerSelector {
                 values);
     }
 
-    private static StandardMarshaller forValues(
-            StandardMarshaller standard, Set<Type> declared, ConcordSettings settings) {
-        return MarshalInternals.with(
-                standard,
-                declared.contains(AnnotationSupport.METHOD_RESULTS)
-                        ? GraphOptions.forMethodResults(settings.maxValueBytes())
-                        : GraphOptions.forValues(settings.maxValueBytes()));
+    private static StandardMarshaller keepingInheritedFields(StandardMarshaller standard, ConcordSettings settings) {
+        return MarshalInternals.with(standard, GraphOptions.forValues(settings.maxValueBytes()));
     }
 
-    private static Marshaller plain(
-            ValueFormat format, StandardMarshaller standard, List<Class<?>> configured, Set<Type> declared) {
-        StandardMarshaller wider = declared.isEmpty()
-                ? standard
-                : standard.declaring(ClassFilter.mentionedBy(declared.toArray(new Type[0])));
-        return switch (format) {
+    private static Marshaller forValues(
+            StandardMarshaller standard,
+            List<Class<?>> configured,
+            Set<Type> declared,
+            CacheSettings cacheSettings,
+            ConcordSettings settings) {
+        StandardMarshaller wider = keepingInheritedFields(
+                declared.isEmpty()
+                        ? standard
+                        : standard.declaring(ClassFilter.mentionedBy(declared.toArray(new Type[0]))),
+                settings);
+        Marshaller plain = switch (cacheSettings.marshaller()) {
             case JAVA -> wider;
             case JSON ->
                 new JsonMarshaller(
@@ -87,6 +86,13 @@ final class MarshallerSelector {
                         Stream.<Type>concat(configured.stream(), declared.stream())
                                 .toList());
         };
+        return new ResultMarshaller(
+                new CompressingMarshaller(
+                        plain,
+                        cacheSettings.compression(),
+                        Math.toIntExact(cacheSettings.compressionThreshold()),
+                        settings.maxValueBytes()),
+                wider);
     }
 
     /** Fails early, rather than at the first value, if a compression or JSON library is missing. */

@@ -7,6 +7,7 @@ import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.ResultFloor;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
@@ -46,6 +47,28 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
         this.name = cache.definition().name();
         this.isPartitioned = cache.definition().isPartitioned();
         this.next = next;
+    }
+
+    /** Returns this listener for a caller that needs a value of this type. */
+    ReadPath.HitListener<K> expecting(ValueType type) {
+        return new Typed<>(this, type);
+    }
+
+    private record Typed<K>(ResultFilter<K> filter, ValueType expected) implements ReadPath.HitListener<K> {
+        @Override
+        public void hit(K key, Bytes bytes, long version) {
+            filter.hit(key, bytes, version);
+        }
+
+        @Override
+        public boolean accepts(Bytes key, long version) {
+            return filter.accepts(key, version);
+        }
+
+        @Override
+        public void miss() {
+            filter.miss();
+        }
     }
 
     @Override

@@ -310,7 +310,8 @@ class ArchitectureTest {
             "marshal.copy",
             "marshal.key",
             "marshal.json",
-            "marshal.compress");
+            "marshal.compress",
+            "marshal.result");
 
     @ArchTest
     static final ArchRule WHAT_THE_ANNOTATIONS_SHARE_NEEDS_NO_LIBRARY = classes()

@@ -3,11 +3,13 @@ package io.concordcache.admin;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.marshal.ClassFilter;
+import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.compress.CompressingMarshaller;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.marshal.json.StoredValueFormatter;
+import io.concordcache.raft.marshal.result.ResultEnvelope;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.UUID;
@@ -108,8 +110,16 @@ public final class EntryText {
     /** Unmarshals a value, or returns null if that needs application classes. */
     public static @Nullable Object read(Bytes bytes) {
         try {
-            return MARSHALLER.unmarshal(bytes.unwrap());
+            return MARSHALLER.unmarshal(ResultEnvelope.payloadOf(bytes.unwrap()));
         } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    private static @Nullable String fieldsOf(Bytes bytes) {
+        try {
+            return StoredValueFormatter.of(ResultEnvelope.payloadOf(bytes.unwrap()));
+        } catch (MarshalException e) {
             return null;
         }
     }
@@ -120,7 +130,7 @@ public final class EntryText {
         if (value != null && !value.getClass().isArray()) {
             return value.toString();
         }
-        String text = value == null ? StoredValueFormatter.of(bytes.unwrap()) : null;
+        String text = value == null ? fieldsOf(bytes) : null;
         if (text != null) {
             return text;
         }

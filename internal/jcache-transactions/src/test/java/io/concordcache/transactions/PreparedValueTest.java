@@ -71,10 +71,10 @@ class PreparedValueTest {
         open(new MutableConfiguration<>());
         List<Object> values = List.of(Map.of("row", new Row(1)), List.of(new Derived(new Row(1))));
         for (int i = 0; i < values.size(); i++) {
-            CREATED.set(0);
             load("first" + i, values.get(i), null);
+            CREATED.set(0);
             load("second" + i, values.get(i), null);
-            assertThat(CREATED).hasValue(1);
+            assertThat(CREATED).hasValue(0);
             assertThat(cache.get("second" + i)).usingRecursiveComparison().isEqualTo(values.get(i));
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.core.value.CacheDefinition;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.raft.store.definition.Definitions;
 import io.concordcache.spi.CacheAccess;
@@ -41,7 +42,7 @@ class RestoredResultsTest {
         CacheAccess access = Providers.access(cache);
         for (int key = 0; key < 20; key++) {
             cache.put(key, "old");
-            assertThat(access.get(key, null)).isEqualTo("old");
+            assertThat(access.get(key, ValueType.any(), null)).isEqualTo("old");
         }
         Backup.take(manager.store(), directory.resolve("backup"), bytes -> {});
         cache.clear();
@@ -55,12 +56,12 @@ class RestoredResultsTest {
 
         for (int key = 0; key < 20; key++) {
             assertThat(cache.get(key)).isEqualTo("old");
-            assertThat(access.get(key, null)).isNull();
+            assertThat(access.get(key, ValueType.any(), null)).isNull();
             assertThat(new GuardedLoad.Request(CacheTarget.of(cache), access, key, null, SourceLag.NONE)
                             .begin(null)
                             .store("new"))
                     .isTrue();
-            assertThat(access.get(key, null)).isEqualTo("new");
+            assertThat(access.get(key, ValueType.any(), null)).isEqualTo("new");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.spi;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -30,11 +31,11 @@ public interface CacheAccess {
 
     /** A value as it was at one time. */
     interface Snapshot {
-        /** Returns the value in this state; null if it cannot be restored. */
+        /** Returns the value in this state, possibly {@linkplain CacheAccess#prepare prepared}; null if it cannot be restored. */
         @Nullable
         Object restore();
 
-        /** Like {@link #restore}, for a hit: repeating it is cheap, and may share what is immutable. */
+        /** Like {@link #restore}, but returns the value itself, for a hit: repeating it is cheap, and may share what is immutable. */
         default @Nullable Object read() {
             return restore();
         }
@@ -85,8 +86,12 @@ public interface CacheAccess {
 
     Cache<Object, Object> cache();
 
-    /** Looks up a method's result, and fails as in an outage if Concord's cluster is slower than a timeout. Zero adapts it to the usual response time. */
-    default @Nullable Object get(Object key, @Nullable Duration readTimeout) {
+    /**
+     * Looks up a method's result. With Concord, an entry that could differ from a result of this type is a miss, and the next load replaces it.
+     *
+     * @param readTimeout makes the read fail as in an outage if Concord's cluster is slower; zero adapts it to the usual response time
+     */
+    default @Nullable Object get(Object key, ValueType type, @Nullable Duration readTimeout) {
         return cache().get(key);
     }
 

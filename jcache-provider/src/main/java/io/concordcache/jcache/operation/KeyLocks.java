@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.cache.CacheException;
 import javax.cache.integration.CacheLoaderException;
@@ -48,11 +49,11 @@ public final class KeyLocks {
      */
     record LoadResult(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
         /** Returns the value decoded for this caller, or null; rethrows the load's failure. */
-        <V> @Nullable V as(EntryCodec<?, V> codec) {
+        <V> @Nullable V as(Function<Bytes, @Nullable V> decoder) {
             if (failure != null) {
                 throw failure;
             }
-            return value == null ? null : codec.readValue(value);
+            return value == null ? null : decoder.apply(value);
         }
     }
 

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -55,33 +56,41 @@ public final class LoadPath<K, V> {
      * loading.
      */
     public @Nullable V readThrough(K key) {
+        return readThrough(key, null);
+    }
+
+    /** Like {@link #readThrough(Object)}, and also replaces an entry that is not a result of the expected type. */
+    public @Nullable V readThrough(K key, @Nullable ValueType expected) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
-            return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key));
+            return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key), expected);
         }
     }
 
     /**
      * Loads a missing key; returns null if there is no value. Only one thread in this JVM calls the loader. Concurrent
      * callers wait and share its result or failure, unless the result may be stale or that thread was interrupted.
+     *
+     * @param expected see {@link ReadPath.HitListener#expected}
      */
-    public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
+    public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader, @Nullable ValueType expected) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
-            return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader));
+            return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader), expected);
         }
     }
 
-    private @Nullable V load(KeyLocks.Visit visit, Supplier<@Nullable V> loader) {
+    private @Nullable V load(KeyLocks.Visit visit, Supplier<@Nullable V> loader, @Nullable ValueType expected) {
+        Function<Bytes, @Nullable V> decoder = bytes -> reads.results().read(bytes, expected);
         visit.enter();
         KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
         if (meanwhile != null) {
-            return meanwhile.as(codec);
+            return meanwhile.as(decoder);
         }
         Bytes key = visit.key();
         boolean isFailureShared = true;
         try (ClusterLoadLocks.Permit clusterLock = reads.clusterLocks().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
-            V present = reads.decodeOrEvict(key, there);
+            V present = reads.decodeOrEvict(key, there, expected);
             if (there != null && present != null) {
                 visit.loaded(there.value());
                 return present;
@@ -100,7 +109,7 @@ public final class LoadPath<K, V> {
             Command.Write write = toWrite(visit, loaded, stamp);
             V winner = write == null
                     ? null
-                    : settle(visit, write, storeOrCheck(List.of(write)).get(0));
+                    : settle(visit, write, storeOrCheck(List.of(write)).get(0), decoder);
             return winner == null && loaded != null ? EncodedValue.unwrap(loaded) : winner;
         } catch (CacheException e) {
             if (isFailureShared) {
@@ -164,7 +173,8 @@ public final class LoadPath<K, V> {
      * Publishes the current value to the waiters, if it is known. Returns the value that another writer stored first,
      * or null.
      */
-    private @Nullable V settle(KeyLocks.Visit visit, Command.Write write, Outcome outcome) {
+    private @Nullable V settle(
+            KeyLocks.Visit visit, Command.Write write, Outcome outcome, Function<Bytes, @Nullable V> decoder) {
         count(write, outcome);
         if (outcome.held()) {
             visit.loaded(write.then() instanceof Mutation.Put put ? put.value() : null);
@@ -175,7 +185,7 @@ public final class LoadPath<K, V> {
             Entry now = client.getFromReplica(write.key());
             before = now == null ? null : now.value();
         }
-        V present = before == null ? null : codec.readValue(before);
+        V present = before == null ? null : decoder.apply(before);
         if (present != null) {
             visit.loaded(before);
         }
@@ -231,7 +241,7 @@ public final class LoadPath<K, V> {
                 KeyLocks.Visit visit = each.getValue();
                 KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
                 if (visit.isLoading() || meanwhile != null) {
-                    V value = meanwhile == null ? null : meanwhile.as(codec);
+                    V value = meanwhile == null ? null : meanwhile.as(codec::readValue);
                     if (value != null) {
                         found.put(each.getKey(), value);
                     }
@@ -275,7 +285,7 @@ public final class LoadPath<K, V> {
         List<Outcome> outcomes = storeOrCheck(writes);
         for (int i = 0; i < writes.size(); i++) {
             KeyLocks.Visit visit = missing.get(writes.get(i).key());
-            V winner = visit == null ? null : settle(visit, writes.get(i), outcomes.get(i));
+            V winner = visit == null ? null : settle(visit, writes.get(i), outcomes.get(i), codec::readValue);
             if (winner != null) {
                 found.put(writes.get(i).key(), winner);
             }

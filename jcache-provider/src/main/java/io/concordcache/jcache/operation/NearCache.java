@@ -5,6 +5,7 @@ import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.marshal.key.KeyFingerprint;
 import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.near.HeapEstimator;
@@ -12,6 +13,7 @@ import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.memory.JvmHeap;
 import io.concordcache.raft.store.memory.NearCachePool;
+import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ public final class NearCache<K, V> {
     /** The sampling mask: the eviction policy records one read in 32. */
     private static final int SAMPLE = 31;
 
+    private static final ValueType[] NO_TYPES = {};
+
     private final EntryCodec<K, V> codec;
     private final CacheStatistics statistics;
     private final NearCacheMap<Object, Slot<V>> slots;
@@ -43,6 +47,9 @@ public final class NearCache<K, V> {
         private final @Nullable ValueTemplate template;
 
         private final long heapBytes;
+
+        /** The result types that the value is known to have. A lost update only repeats a check. */
+        private volatile ValueType[] fits = NO_TYPES;
 
         @SuppressWarnings("unchecked") // the template was created from a value of this cache
         private Slot(Lookup<V> lookup, long revision, Entry entry, @Nullable ValueTemplate template, long heapBytes) {
@@ -59,6 +66,30 @@ public final class NearCache<K, V> {
             this.forms = before.forms;
             this.template = before.template;
             this.heapBytes = before.heapBytes;
+            this.fits = before.fits;
+        }
+
+        /** Returns whether the value needs no check for a reader with this expectation, or without any. */
+        @SuppressWarnings("ReferenceEquality") // each method has one instance
+        boolean fits(@Nullable ValueType expected) {
+            if (expected == null) {
+                return true;
+            }
+            for (ValueType known : fits) {
+                if (known == expected) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private void recordFit(@Nullable ValueType expected) {
+            if (expected != null) {
+                ValueType[] known = fits;
+                ValueType[] more = Arrays.copyOf(known, known.length + 1);
+                more[known.length] = expected;
+                fits = more;
+            }
         }
 
         /** Returns the key bytes under which the entry was found. */
@@ -143,14 +174,16 @@ public final class NearCache<K, V> {
     }
 
     /**
-     * Returns the value of an entry that was read after {@code revision} was taken; null if this node cannot decode it.
+     * Returns the value of an entry that was read after {@code revision} was taken; null if this node cannot decode it, or if it is
+     * not a result of the expected type. That is checked once for each entry and type.
      */
     @Nullable
-    V value(Lookup<V> lookup, long revision, Entry entry) {
+    V value(Lookup<V> lookup, long revision, Entry entry, ResultReader<V> results, @Nullable ValueType expected) {
         Object id = lookup.id();
         Slot<V> slot = lookup.slot();
         boolean isKnown = slot != null && slot.isDecodedFrom(entry);
-        if (id != null && slot != null && isKnown) {
+        boolean isChecked = slot != null && isKnown && slot.fits(expected);
+        if (id != null && slot != null && isChecked) {
             V instance = slot.instance();
             if (instance != null) {
                 statistics.near(true);
@@ -160,15 +193,17 @@ public final class NearCache<K, V> {
                 return instance;
             }
         }
-        V value = codec.readValue(entry.value());
+        V value = results.read(lookup.bytes(), entry, isChecked ? null : expected);
         statistics.near(false);
         if (value != null && id != null && !isKnown) {
-            keep(id, lookup, revision, entry, value);
+            keep(id, lookup, revision, entry, value).recordFit(expected);
+        } else if (value != null && slot != null && isKnown && !isChecked) {
+            slot.recordFit(expected);
         }
         return value;
     }
 
-    private void keep(Object id, Lookup<V> lookup, long revision, Entry entry, V value) {
+    private Slot<V> keep(Object id, Lookup<V> lookup, long revision, Entry entry, V value) {
         ValueTemplate template = codec.template(value);
         int keyLength = lookup.bytes().length();
         EntryCodec.KeyForms forms = lookup.forms();
@@ -176,7 +211,9 @@ public final class NearCache<K, V> {
                 + (forms == null ? JvmHeap.layout().bytes(keyLength) : HeapEstimator.of(forms, keyLength))
                 + HeapEstimator.of(id, keyLength)
                 + (template == null ? 0 : HeapEstimator.of(value, entry.value().length()) + template.overheadBytes());
-        slots.put(id, new Slot<>(lookup, revision, entry, template, heapBytes));
+        Slot<V> slot = new Slot<>(lookup, revision, entry, template, heapBytes);
+        slots.put(id, slot);
+        return slot;
     }
 
     /** Removes the slot of a key that has no entry. */

@@ -4,6 +4,7 @@ import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ public final class ReadPath<K, V> {
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ClusterLoadLocks clusterLocks;
     private final @Nullable NearCache<K, V> near;
+    private final ResultReader<V> results;
 
     public ReadPath(
             CacheClient client,
@@ -38,6 +40,7 @@ public final class ReadPath<K, V> {
         this.loaderAndWriter = loaderAndWriter;
         this.clusterLocks = new ClusterLoadLocks(client, locks);
         this.near = near;
+        this.results = new ResultReader<>(client, codec);
     }
 
     /** Notified of each entry that a read finds. */
@@ -51,6 +54,20 @@ public final class ReadPath<K, V> {
 
         /** Follows a read of one key that has found no entry. May block. */
         default void miss() {}
+
+        /** Returns the type of the value if the caller can compute it, and so wants only an exact one. Only reads of one key ask. */
+        default @Nullable ValueType expected() {
+            return null;
+        }
+    }
+
+    /** Returns the {@link HitListener#expected} type of a listener that may be absent. */
+    public static @Nullable ValueType expectedBy(@Nullable HitListener<?> hits) {
+        return hits == null ? null : hits.expected();
+    }
+
+    public ResultReader<V> results() {
+        return results;
     }
 
     /** Returns whether read-through is enabled. */
@@ -68,7 +85,7 @@ public final class ReadPath<K, V> {
         Object id = near == null ? null : near.idOf(key);
         NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
         if (near != null && slot != null && (hasOneName(slot) || areOtherNamesAbsent(slot, level))) {
-            V value = current(near, slot, level);
+            V value = slot.fits(expectedBy(hits)) ? current(near, slot, level) : null;
             if (value != null && accepts(hits, slot.key(), slot.version())) {
                 notifyHit(hits, key, slot.key(), slot.version());
                 access.awaitIfUrgent(slot.key());
@@ -128,7 +145,7 @@ public final class ReadPath<K, V> {
         }
         if (entry != null && accepts(hits, lookup.bytes(), entry.version())) {
             notifyHit(hits, key, lookup.bytes(), entry.version());
-            V value = accessed(lookup, revision, entry);
+            V value = accessed(lookup, revision, entry, expectedBy(hits));
             access.awaitIfUrgent(lookup.bytes());
             return value;
         }
@@ -185,7 +202,7 @@ public final class ReadPath<K, V> {
         if (near == null || slot == null || !hasOneName(slot)) {
             return null;
         }
-        V value = current(near, slot, level);
+        V value = slot.fits(expectedBy(hits)) ? current(near, slot, level) : null;
         if (value != null && accepts(hits, slot.key(), slot.version())) {
             notifyHit(hits, key, slot.key(), slot.version());
             return value;
@@ -195,7 +212,11 @@ public final class ReadPath<K, V> {
             return null;
         }
         notifyHit(hits, key, slot.key(), copy.version());
-        return accessed(new NearCache.Lookup<>(id, slot, slot.key(), slot.forms()), EntryReader.NO_REVISION, copy);
+        return accessed(
+                new NearCache.Lookup<>(id, slot, slot.key(), slot.forms()),
+                EntryReader.NO_REVISION,
+                copy,
+                expectedBy(hits));
     }
 
     static boolean accepts(@Nullable HitListener<?> hits, Bytes key, long version) {
@@ -224,7 +245,16 @@ public final class ReadPath<K, V> {
      */
     @Nullable
     V decodeOrEvict(Bytes key, @Nullable Entry entry) {
-        V value = entry == null ? null : codec.readValue(entry.value());
+        return decodeOrEvict(key, entry, null);
+    }
+
+    /** Like {@link #decodeOrEvict(Bytes, Entry)}, and also evicts an entry that is not a result of the expected type. */
+    @Nullable
+    V decodeOrEvict(Bytes key, @Nullable Entry entry, @Nullable ValueType expected) {
+        if (expected != null) {
+            results.forget(key);
+        }
+        V value = entry == null ? null : results.read(entry.value(), expected);
         if (entry != null && value == null) {
             client.evict(key, entry.version());
         }
@@ -261,7 +291,7 @@ public final class ReadPath<K, V> {
         List<K> missing = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {
             Entry entry = entries.get(i);
-            V value = entry == null ? null : accessed(lookups.get(i), EntryReader.NO_REVISION, entry);
+            V value = entry == null ? null : accessed(lookups.get(i), EntryReader.NO_REVISION, entry, null);
             if (entry != null && value != null) {
                 notifyHit(hits, order.get(i), bytes.get(i), entry.version());
                 values.put(order.get(i), value);
@@ -283,9 +313,11 @@ public final class ReadPath<K, V> {
         return codec.readValue(entry.value());
     }
 
-    private @Nullable V accessed(NearCache.Lookup<V> lookup, long revision, Entry entry) {
+    private @Nullable V accessed(NearCache.Lookup<V> lookup, long revision, Entry entry, @Nullable ValueType expected) {
         access.record(lookup.bytes(), entry.version(), entry.expiresAtMillis());
-        return near == null ? codec.readValue(entry.value()) : near.value(lookup, revision, entry);
+        return near == null
+                ? results.read(lookup.bytes(), entry, expected)
+                : near.value(lookup, revision, entry, results, expected);
     }
 
     /** Applies the access expiry to an entry whose deadline is unknown. */

@@ -2,7 +2,9 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.marshal.copy.EditDetector;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.result.ResultEnvelope;
 import java.lang.ref.SoftReference;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The stored form of a value that the application still holds, and may edit. Serializes again only if it may have done so. Not thread-safe. */
@@ -40,7 +42,9 @@ public final class ValueSnapshot {
     public boolean isUnchanged() {
         EditDetector detector = edits == null ? null : edits.get();
         if (detector == null || !detector.isUntouched()) {
-            isUnchanged = encoded.bytes().equals(codec.value(encoded.value()));
+            isUnchanged = Arrays.equals(
+                    ResultEnvelope.payloadOf(encoded.bytes().unwrap()),
+                    codec.value(encoded.value()).unwrap());
             edits = edits == null ? null : watch();
         }
         return isUnchanged;

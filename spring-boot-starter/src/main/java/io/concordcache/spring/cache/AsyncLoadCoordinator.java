@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import io.concordcache.transactions.InFlightLoads;
@@ -40,6 +41,7 @@ final class AsyncLoadCoordinator {
      */
     record Call(
             Object key,
+            ValueType type,
             Supplier<? extends CompletableFuture<?>> loader,
             @Nullable CacheTransaction transaction,
             @Nullable Duration readTimeout,
@@ -48,7 +50,7 @@ final class AsyncLoadCoordinator {
             UnaryOperator<Executor> offload,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {
         Call withKey(Object copy) {
-            return new Call(copy, loader, transaction, readTimeout, isRolledBack, pool, offload, onStoreFailure);
+            return new Call(copy, type, loader, transaction, readTimeout, isRolledBack, pool, offload, onStoreFailure);
         }
     }
 
@@ -78,7 +80,7 @@ final class AsyncLoadCoordinator {
     }
 
     private CompletableFuture<@Nullable Object> attempt(Call call) {
-        ValueWrapper hit = cache.find(call.key, call.transaction, call.readTimeout);
+        ValueWrapper hit = cache.find(call.key, call.type, call.transaction, call.readTimeout);
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
@@ -105,7 +107,7 @@ final class AsyncLoadCoordinator {
                             if (!(result instanceof CompletableFuture<?> outcome)) {
                                 return runLoader(call, mine);
                             }
-                            ValueWrapper copy = cache.find(call.key, call.transaction, call.readTimeout);
+                            ValueWrapper copy = cache.find(call.key, call.type, call.transaction, call.readTimeout);
                             return copy == null
                                     ? outcome.<@Nullable Object>thenApply(value ->
                                             value instanceof SharedResult shared ? shared.copyOrOriginal() : null)
@@ -119,7 +121,7 @@ final class AsyncLoadCoordinator {
         CompletableFuture<?> loading;
         try {
             // A load that ended between this call's miss and now has left its value.
-            ValueWrapper hit = cache.peek(call.key, call.transaction);
+            ValueWrapper hit = cache.peek(call.key, call.type, call.transaction);
             if (hit != null) {
                 mine.complete(null, null);
                 return CompletableFuture.<@Nullable Object>completedFuture(hit.get());

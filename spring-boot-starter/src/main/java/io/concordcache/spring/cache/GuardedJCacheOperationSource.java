@@ -1,8 +1,12 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
+import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.annotation.CacheMethodDetails;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheResolverFactory;
@@ -18,6 +22,7 @@ import org.springframework.cache.jcache.interceptor.JCacheOperation;
 final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource implements Guard {
     private final ErrorPolicy errors;
     private final GuardReport guards;
+    private final Map<Method, ValueType> exceptionTypes = new ConcurrentHashMap<>();
 
     /** Takes the place of a source that has not been used yet. */
     GuardedJCacheOperationSource(
@@ -39,7 +44,12 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
 
     @Override
     protected CacheResolver getDefaultExceptionCacheResolver() {
-        return guarded(super.getDefaultExceptionCacheResolver());
+        CacheResolver resolver = guarded(super.getDefaultExceptionCacheResolver());
+        return (GuardedResolver) context -> {
+            Collection<? extends Cache> views = resolver.resolveCaches(context);
+            InvocationCacheView.expect(views, exceptionTypes.computeIfAbsent(context.getMethod(), ValueType::thrownBy));
+            return views;
+        };
     }
 
     @Override

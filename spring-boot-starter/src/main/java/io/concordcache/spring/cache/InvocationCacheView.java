@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
@@ -57,6 +58,9 @@ final class InvocationCacheView implements Cache {
 
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
+
+    /** The type that a hit must have. It is set on the calling thread, before any lookup. */
+    private ValueType type = SpringCache.ANY;
 
     private InvocationCacheView(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationScope scope) {
         this.cache = cache;
@@ -125,7 +129,17 @@ final class InvocationCacheView implements Cache {
             BiFunction<Method, Class<?>, Type> valueType) {
         for (Cache each : caches) {
             if (each instanceof InvocationCacheView view) {
-                view.cache.declare(context.getMethod(), context.getTarget().getClass(), valueType);
+                view.type = view.cache.declare(
+                        context.getMethod(), context.getTarget().getClass(), valueType);
+            }
+        }
+    }
+
+    /** Sets the type that a hit must have, for each view among the caches. */
+    static void expect(Collection<? extends Cache> caches, ValueType type) {
+        for (Cache each : caches) {
+            if (each instanceof InvocationCacheView view) {
+                view.type = type;
             }
         }
     }
@@ -180,7 +194,7 @@ final class InvocationCacheView implements Cache {
 
     private @Nullable ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
         try {
-            ValueWrapper hit = cache.find(key, transaction, errors.readTimeout());
+            ValueWrapper hit = cache.find(key, type, transaction, errors.readTimeout());
             if (hit == null) {
                 GuardedLoad begun = invocation != null && invocation.isAsynchronous()
                         ? cache.loadAsync(key, transaction, null)
@@ -199,8 +213,8 @@ final class InvocationCacheView implements Cache {
     }
 
     @Override
-    public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-        return cache.get(key, type);
+    public <T> @Nullable T get(Object key, @Nullable Class<T> required) {
+        return cache.get(key, required);
     }
 
     /**
@@ -211,7 +225,7 @@ final class InvocationCacheView implements Cache {
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
         MemoizedLoader loader = new MemoizedLoader(key, valueLoader, this::isRolledBack);
         try {
-            Object value = cache.get(key, loader, errors.readTimeout());
+            Object value = cache.get(key, type, loader, errors.readTimeout());
             errors.lookupSucceeded(cache);
             return (T) value;
         } catch (ValueRetrievalException e) {
@@ -285,6 +299,7 @@ final class InvocationCacheView implements Cache {
         };
         CompletableFuture<T> retrieved = (CompletableFuture<T>) cache.retrieve(new AsyncLoadCoordinator.Call(
                 key,
+                type,
                 loader,
                 cache.transaction(),
                 errors.readTimeout(),

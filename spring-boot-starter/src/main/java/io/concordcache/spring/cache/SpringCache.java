@@ -4,6 +4,7 @@ import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ReadMark;
@@ -41,6 +42,9 @@ import org.springframework.cache.support.NullValue;
  * also defers an invalidation. A put that a full store refuses is an eviction instead. Transactions follow {@link CacheTransaction}. Thread-safe.
  */
 final class SpringCache extends JCacheCache {
+    /** The type of what a loader may return. */
+    static final ValueType ANY = ValueType.any();
+
     private final ReopeningCache cache;
     private final ConcordCacheManager manager;
     private final TransactionTracker transactions;
@@ -57,8 +61,8 @@ final class SpringCache extends JCacheCache {
     private final AsyncLoadCoordinator asyncLoads;
     private final LongAdder fallbacks = new LongAdder();
 
-    /** The annotated methods whose value types were declared, each with the class of its last target. */
-    private final Map<Method, Class<?>> declaredFor = new ConcurrentHashMap<>();
+    /** The value types that were declared, for each annotated method and class of its target. */
+    private final Map<Method, Map<Class<?>, ValueType>> declaredFor = new ConcurrentHashMap<>();
 
     /** @param pools for steps that block, on behalf of callers that must not */
     SpringCache(
@@ -82,13 +86,17 @@ final class SpringCache extends JCacheCache {
         return fallbacks;
     }
 
-    /** Declares the type of what a method caches, once. Does not block. */
-    void declare(Method method, Class<?> targetClass, BiFunction<Method, Class<?>, Type> valueType) {
-        if (declaredFor.get(method) != targetClass) {
-            manager.declareValueType(getName(), valueType.apply(method, targetClass));
-            manager.declareValueType(getName(), AnnotationSupport.METHOD_RESULTS);
-            declaredFor.put(method, targetClass);
+    /** Declares the type of what a method caches, once, and returns it. Does not block. */
+    ValueType declare(Method method, Class<?> targetClass, BiFunction<Method, Class<?>, Type> valueType) {
+        Map<Class<?>, ValueType> byClass = declaredFor.computeIfAbsent(method, _ -> new ConcurrentHashMap<>());
+        ValueType known = byClass.get(targetClass);
+        if (known != null) {
+            return known;
         }
+        Type type = valueType.apply(method, targetClass);
+        manager.declareValueType(getName(), type);
+        manager.declareValueType(getName(), AnnotationSupport.METHOD_RESULTS);
+        return byClass.computeIfAbsent(targetClass, _ -> ValueType.of(type, targetClass));
     }
 
     /** Returns the pool for a call that the current thread makes. */
@@ -149,21 +157,22 @@ final class SpringCache extends JCacheCache {
 
     /** The lookup of a caller that can compute the value. */
     @Nullable
-    ValueWrapper find(Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
+    ValueWrapper find(
+            Object key, ValueType type, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
         CacheTransaction.Lookup own = ownChange(key, transaction);
         return toValueWrapper(
                 own == null
                         ? cache.<@Nullable Object>call(
-                                opened -> new AnnotationSupport(inspect(opened)).get(key, readTimeout))
+                                opened -> new AnnotationSupport(inspect(opened)).get(key, type, readTimeout))
                         : own.value());
     }
 
     /** As {@link #find} after a miss, which it does not count again. */
     @Nullable
-    ValueWrapper peek(Object key, @Nullable CacheTransaction transaction) {
+    ValueWrapper peek(Object key, ValueType type, @Nullable CacheTransaction transaction) {
         return ownChange(key, transaction) != null
                 ? null
-                : toValueWrapper(cache.<@Nullable Object>call(opened -> new AnnotationSupport(opened).peek(key)));
+                : toValueWrapper(cache.<@Nullable Object>call(opened -> new AnnotationSupport(opened).peek(key, type)));
     }
 
     /** Begins a load; blocks only to open the cache. */
@@ -212,14 +221,14 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-        return (T) get(key, new MemoizedLoader(key, valueLoader, () -> false), null);
+        return (T) get(key, ANY, new MemoizedLoader(key, valueLoader, () -> false), null);
     }
 
     @Nullable
-    Object get(Object key, MemoizedLoader loader, @Nullable Duration readTimeout) {
+    Object get(Object key, ValueType type, MemoizedLoader loader, @Nullable Duration readTimeout) {
         CacheTransaction transaction = transaction();
         return fromStoreValue(cache.call(
-                opened -> new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader)
+                opened -> new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), type, loader)
                         .run(readTimeout)));
     }
 
@@ -249,6 +258,7 @@ final class SpringCache extends JCacheCache {
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
                 copyKey(key),
+                ANY,
                 valueLoader,
                 transaction(),
                 null,

@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import java.time.Duration;
@@ -18,6 +19,7 @@ final class SynchronizedLoad {
     private final SpringCache cache;
     private final ConcordCache<Object, Object> opened;
     private final GuardedLoad.Request request;
+    private final ValueType type;
     private final MemoizedLoader loader;
     private boolean hasLed;
 
@@ -25,10 +27,12 @@ final class SynchronizedLoad {
             SpringCache cache,
             ConcordCache<Object, Object> opened,
             GuardedLoad.Request request,
+            ValueType type,
             MemoizedLoader loader) {
         this.cache = cache;
         this.opened = opened;
         this.request = request;
+        this.type = type;
         this.loader = loader;
     }
 
@@ -57,6 +61,7 @@ final class SynchronizedLoad {
             try {
                 return support.getOrLoad(
                         request.key(),
+                        type,
                         readTimeout,
                         () -> support.refusedLoads() - refusedBefore >= MAX_REFUSALS ? null : loadForAll());
             } catch (CacheLoaderException e) {
@@ -97,7 +102,7 @@ final class SynchronizedLoad {
 
     private @Nullable Object afterCommit() {
         var _ = request.awaitCommit();
-        return new AnnotationSupport(opened).peek(request.key());
+        return new AnnotationSupport(opened).peek(request.key(), type);
     }
 
     private Object load(GuardedLoad load) {

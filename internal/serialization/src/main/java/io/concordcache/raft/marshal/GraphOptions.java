@@ -22,18 +22,4 @@ public record GraphOptions(
     public static GraphOptions forValues(int maxBytes) {
         return new GraphOptions(UnaryOperator.identity(), UnaryOperator.identity(), maxBytes, true);
     }
-
-    /** Like {@link #forValues}, but a value that an earlier release has stored without its inherited data is a miss. */
-    public static GraphOptions forMethodResults(int maxBytes) {
-        return new GraphOptions(UnaryOperator.identity(), GraphOptions::requireComplete, maxBytes, true);
-    }
-
-    private static Object requireComplete(Object part) {
-        InheritedFields fields = InheritedFields.of(part);
-        if (fields != null && fields.mayHaveLostData(part)) {
-            throw MarshalException.ofOtherVersion(
-                    "an object of " + part.getClass() + " was stored without its inherited fields", null);
-        }
-        return part;
-    }
 }

@@ -60,6 +60,7 @@ final class GraphReader extends ObjectInputStream {
     protected Class<?> resolveClass(ObjectStreamClass description) {
         Class<?> type = resolver.resolve(description.getName());
         pass.check(type);
+        ExactReading.check(description, type);
         return type;
     }
 

@@ -7,8 +7,6 @@ import io.concordcache.raft.marshal.inspect.SerialAccess;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.Collection;
-import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,23 +62,6 @@ public final class InheritedFields {
         Map<String, Field> data = new LinkedHashMap<>(byName);
         data.values().removeIf(field -> isConstructed(field, owner));
         return data;
-    }
-
-    /** Returns whether an object from plain Java serialization may differ from the original. A hook is trusted if it has set a field. */
-    boolean mayHaveLostData(Object copy) {
-        if (FieldLayout.of(type).hasWriteReplace()) {
-            return false; // another object was written, as for a lazy association
-        }
-        if (FieldLayout.of(type).hasHooks() && byName.values().stream().anyMatch(field -> !isInitial(field, copy))) {
-            return false;
-        }
-        return byName.values().stream()
-                .map(field -> FieldLayout.get(field, copy))
-                .anyMatch(value -> value == null
-                        || ImmutableTypes.isLeaf(value)
-                        || value instanceof Collection
-                        || value instanceof Map
-                        || value instanceof Date);
     }
 
     private boolean isConstructed(Field field, Object owner) {

@@ -54,6 +54,11 @@ public final class MarshalInternals {
         return failure.isOfUndeclaredType;
     }
 
+    /** See {@link ClassResolver#resolve}. */
+    public static Class<?> resolve(StandardMarshaller marshaller, String name) {
+        return marshaller.resolve(name);
+    }
+
     /** See {@link ClassResolver#hasClassFile}. */
     public static boolean hasClassFile(StandardMarshaller marshaller, String name) {
         return marshaller.hasClassFile(name);

@@ -164,6 +164,7 @@ public final class RecordShape {
             throw MarshalException.ofOtherVersion(
                     "a record was stored, but " + type + " is not a record in this JVM", null);
         }
+        ExactReading.require(Arrays.equals(names, shape.writtenNames), type);
         @Nullable Object[] components = shape.defaults();
         for (int i = 0; i < names.length; i++) {
             int target = shape.indexOf(names[i]);

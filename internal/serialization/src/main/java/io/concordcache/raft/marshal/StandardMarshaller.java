@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal;
 import io.concordcache.raft.marshal.format.CheckedEncoding;
 import io.concordcache.raft.marshal.format.StreamMark;
 import io.concordcache.raft.marshal.format.Tag;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -112,18 +113,19 @@ public final class StandardMarshaller implements Marshaller {
         if (value instanceof String text) {
             return StringCodec.encode(text);
         }
-        byte[] direct = marshalDirectly(value);
+        byte[] direct = marshalDirectly(value, part -> {});
         return direct != null ? direct : marshal(value, part -> {});
     }
 
     /** Writes a value that probably has inherited fields in one pass. Returns null for other values, and if a field may be lost. */
-    private byte @Nullable [] marshalDirectly(Object value) {
+    private byte @Nullable [] marshalDirectly(Object value, Consumer<Object> parts) {
         String name = value.getClass().getName();
         if (!writesDirectly.getOrDefault(name, false)) {
             return null;
         }
         Set<Class<?>> others = new HashSet<>();
         byte[] bytes = InheritedStateWriter.writeDirectly(streams(), value, options.inheritedLimit(), part -> {
+            parts.accept(part);
             if (InheritedFields.of(part) == null) {
                 others.add(part.getClass());
             }
@@ -169,10 +171,20 @@ public final class StandardMarshaller implements Marshaller {
 
     /** See {@link LossDetector#marshalChecked(Object)}. */
     CheckedEncoding marshalChecked(Object value) {
+        List<Object> parts = new ArrayList<>(value instanceof Enum ? List.of(value) : List.of());
+        CheckedEncoding checked = marshalChecked(value, part -> {
+            if (!JdkClassAllowList.isJdk(part.getClass())) {
+                parts.add(part);
+            }
+        });
+        return new CheckedEncoding(checked.bytes(), checked.loss(), parts, null);
+    }
+
+    private CheckedEncoding marshalChecked(Object value, Consumer<Object> parts) {
         if (!keepsInheritedFields()) {
-            return new CheckedEncoding(marshal(value), null);
+            return new CheckedEncoding(marshal(value, parts), null);
         }
-        byte[] direct = marshalDirectly(value);
+        byte[] direct = marshalDirectly(value, parts);
         if (direct != null) {
             boolean needsNoCheck = StreamMark.isIn(direct) || direct.length > options.inheritedLimit();
             return new CheckedEncoding(direct, needsNoCheck ? null : readBackUnlessKnown(value, direct));
@@ -180,6 +192,7 @@ public final class StandardMarshaller implements Marshaller {
         List<Object> owners = new ArrayList<>();
         Set<Class<?>> others = new HashSet<>();
         byte[] plain = marshalPlain(value, part -> {
+            parts.accept(part);
             if (InheritedFields.of(part) != null) {
                 owners.add(part);
             } else {
@@ -196,7 +209,7 @@ public final class StandardMarshaller implements Marshaller {
         if (owners.isEmpty()) {
             return new CheckedEncoding(plain, readBackUnlessKnown(value, plain));
         }
-        CheckedEncoding written = marshalInherited(value, owners, part -> {});
+        CheckedEncoding written = marshalInherited(value, owners, parts);
         return written != null ? written : new CheckedEncoding(plain, readBack(value, plain));
     }
 
@@ -421,6 +434,7 @@ public final class StandardMarshaller implements Marshaller {
                     null);
         }
         int[] targets = targets(bytes, body, shape, start);
+        ExactReading.require(Arrays.equals(targets, shape.inOrder()), type);
         @Nullable Object[] components = shape.defaults();
         for (int target : targets) {
             int length = body.readCount();
@@ -520,6 +534,10 @@ public final class StandardMarshaller implements Marshaller {
             throw new MarshalException("the bytes are corrupt: a name is missing");
         }
         return StringCodec.decode(bytes, from, from + length);
+    }
+
+    Class<?> resolve(String name) {
+        return resolver.resolve(name);
     }
 
     boolean hasClassFile(String name) {

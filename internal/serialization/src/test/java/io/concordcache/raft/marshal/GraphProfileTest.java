@@ -67,7 +67,7 @@ class GraphProfileTest {
 
     private static StandardMarshaller newMarshaller() {
         return new StandardMarshaller(ClassFilter.of(FilterMode.OFF, List.of()), Bean.class.getClassLoader())
-                .with(GraphOptions.forMethodResults(1 << 20));
+                .with(GraphOptions.forValues(1 << 20));
     }
 
     private static void configureLog(String... arguments) throws JMException {

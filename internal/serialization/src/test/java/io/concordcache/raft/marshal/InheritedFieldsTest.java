@@ -33,7 +33,6 @@ class InheritedFieldsTest {
             ClassFilter.of(FilterMode.DEFAULT, List.of(), Entity.class, Helped.class, Hooked.class, OfTenant.class),
             InheritedFieldsTest.class.getClassLoader());
     private static final StandardMarshaller VALUES = PLAIN.with(GraphOptions.forValues(1 << 20));
-    private static final StandardMarshaller RESULTS = PLAIN.with(GraphOptions.forMethodResults(1 << 20));
 
     static class Base {
         Object id;
@@ -66,9 +65,9 @@ class InheritedFieldsTest {
     /** Returns the decoded value and, where there is one, the near cache's copy. */
     @SuppressWarnings("unchecked")
     private static <T> List<T> hits(T value) {
-        assertThat(RESULTS.findLoss(value)).isNull();
-        T decoded = (T) RESULTS.unmarshal(RESULTS.marshal(value));
-        ValueTemplate template = ValueTemplates.of(RESULTS, decoded);
+        assertThat(VALUES.findLoss(value)).isNull();
+        T decoded = (T) VALUES.unmarshal(VALUES.marshal(value));
+        ValueTemplate template = ValueTemplates.of(VALUES, decoded);
         return template == null ? List.of(decoded) : List.of(decoded, (T) template.instance());
     }
 
@@ -128,7 +127,7 @@ class InheritedFieldsTest {
                 all.get(random.nextInt(5)).neighbours.add(all.get(random.nextInt(5)));
                 all.get(random.nextInt(5)).link = all.get(random.nextInt(5));
             }
-            if (RESULTS.findLoss(all) == null) {
+            if (VALUES.findLoss(all) == null) {
                 assertThat(hits(all))
                         .allSatisfy(hit -> assertThat(hit).zipSatisfy(all, (copy, entity) -> {
                             assertThat(copy.neighbours.equals(entity.neighbours))
@@ -192,8 +191,8 @@ class InheritedFieldsTest {
         Entity entity = new Entity(1L);
         entity.index = "built";
         entity.tags.add("indexed");
-        assertThat(RESULTS.findLoss(entity)).isNotNull();
-        assertThat(((Entity) RESULTS.unmarshal(RESULTS.marshal(entity))).tags).isEmpty();
+        assertThat(VALUES.findLoss(entity)).isNotNull();
+        assertThat(((Entity) VALUES.unmarshal(VALUES.marshal(entity))).tags).isEmpty();
     }
 
     static class Opaque {
@@ -230,8 +229,8 @@ class InheritedFieldsTest {
                 new Opaque(), new byte[2 << 20], new javax.management.BadAttributeValueExpException("rejected"))) {
             Entity entity = new Entity(1L);
             entity.link = link;
-            assertThat(RESULTS.findLoss(entity)).contains("without their field link");
-            assertThat(RESULTS.unmarshal(RESULTS.marshal(entity))).isEqualTo(entity);
+            assertThat(VALUES.findLoss(entity)).contains("without their field link");
+            assertThat(VALUES.unmarshal(VALUES.marshal(entity))).isEqualTo(entity);
         }
     }
 
@@ -251,8 +250,8 @@ class InheritedFieldsTest {
 
     @Test
     void anUnreadableValueIsReportedButAccepted() {
-        assertThat(RESULTS.findLoss(new Unreadable())).contains("no valid constructor");
-        assertThat(RESULTS.marshal(new Unreadable())).isEqualTo(PLAIN.marshal(new Unreadable()));
+        assertThat(VALUES.findLoss(new Unreadable())).contains("no valid constructor");
+        assertThat(VALUES.marshal(new Unreadable())).isEqualTo(PLAIN.marshal(new Unreadable()));
     }
 
     @Test
@@ -260,7 +259,8 @@ class InheritedFieldsTest {
         assertThat(PLAIN.unmarshal(VALUES.marshal(new Entity(1L)))).isEqualTo(new Entity(null));
         byte[] earlier = PLAIN.marshal(new Entity(1L));
         assertThat(VALUES.unmarshal(earlier)).isEqualTo(new Entity(null));
-        assertThatThrownBy(() -> RESULTS.unmarshal(earlier)).matches(e -> ((MarshalException) e).isOfOtherVersion());
+        assertThatThrownBy(() -> ExactReading.of(() -> VALUES.unmarshal(earlier)))
+                .matches(e -> ((MarshalException) e).isOfOtherVersion());
     }
 
     @Test

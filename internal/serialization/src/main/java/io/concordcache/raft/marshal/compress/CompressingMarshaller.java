@@ -113,6 +113,6 @@ public final class CompressingMarshaller implements Marshaller, LossDetector, Va
     @Override
     public CheckedEncoding marshalChecked(Object value) {
         CheckedEncoding checked = LossDetector.marshalChecked(plain, value);
-        return new CheckedEncoding(compressed(checked.bytes()), checked.loss());
+        return new CheckedEncoding(compressed(checked.bytes()), checked.loss(), checked.parts(), checked.copy());
     }
 }

@@ -28,6 +28,7 @@ public final class FieldLayout {
     private final List<Field> transients = new ArrayList<>();
     private final List<Field> inherited = new ArrayList<>();
     private final List<Field> all = new ArrayList<>();
+    private @Nullable Field inaccessibleTransient;
     private boolean isOpaque;
     private boolean hasWriteHook;
     private boolean hasWriteReplace;
@@ -74,6 +75,9 @@ public final class FieldLayout {
         for (Field field : declaredFields(owner)) {
             if (JdkClassAllowList.isJdk(owner) || !field.trySetAccessible()) {
                 isOpaque = true;
+                if (!JdkClassAllowList.isJdk(owner) && isTransientData(field)) {
+                    inaccessibleTransient = field;
+                }
             } else {
                 all.add(field);
                 if (!isSerialized) {
@@ -109,6 +113,27 @@ public final class FieldLayout {
     /** Returns whether the class also has inaccessible fields, from a JDK superclass or a closed module. */
     public boolean isOpaque() {
         return isOpaque;
+    }
+
+    /** Returns a transient field in a closed module; null if there is none. */
+    public @Nullable Field inaccessibleTransient() {
+        return inaccessibleTransient;
+    }
+
+    /** Returns whether a class outside the JDK declares a transient field, other than for {@linkplain #isBookkeeping bookkeeping}. */
+    public boolean hasTransientData() {
+        return inaccessibleTransient != null || all.stream().anyMatch(FieldLayout::isTransientData);
+    }
+
+    private static boolean isTransientData(Field field) {
+        return Modifier.isTransient(field.getModifiers()) && !isBookkeeping(field);
+    }
+
+    /** Returns whether a compiler or a JPA provider has added the field for its own use. */
+    public static boolean isBookkeeping(Field field) {
+        return (field.isSynthetic() && Modifier.isTransient(field.getModifiers()))
+                || field.getName().startsWith("$$_hibernate_")
+                || field.getName().startsWith("_persistence_");
     }
 
     /** Returns whether all accessible fields are final. */

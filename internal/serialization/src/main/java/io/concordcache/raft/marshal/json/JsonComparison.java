@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.copy.JsonTrees;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.GraphComparison;
 import io.concordcache.raft.marshal.inspect.IterationOrder;
@@ -69,6 +70,18 @@ final class JsonComparison extends GraphComparison<String> {
                 : null;
     }
 
+    /** Returns whether a class in a value has a transient field, or a Jackson annotation, which may leave out a field. */
+    static boolean mayOmitFields(Object value, @Nullable Object copy) {
+        JsonComparison comparison = new JsonComparison(true);
+        return comparison.compare(value, copy) == Result.DIFFERENT
+                || comparison.visited.keySet().stream()
+                        .map(Object::getClass)
+                        .distinct()
+                        .anyMatch(type -> !Enum.class.isAssignableFrom(type)
+                                && (JsonField.hasJacksonAnnotations(type)
+                                        || FieldLayout.of(type).hasTransientData()));
+    }
+
     private Result differs(String how) {
         finding = how;
         return Result.DIFFERENT;
@@ -85,6 +98,9 @@ final class JsonComparison extends GraphComparison<String> {
         } else if (kindOf(original) != kindOf(copy) || hasComparator(original) != hasComparator(copy)) {
             return differs("a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
                     + " would be read as " + copy.getClass().getName());
+        } else if (JsonTrees.isNode(original.getClass())) {
+            String difference = JsonTrees.findDifference(original, copy, "");
+            return difference == null ? Result.EQUAL : differs("it would change " + difference);
         } else if (isExact && original instanceof Properties properties && losesDefaults(properties, copy)) {
             return differs("Properties would be read without their defaults");
         } else if (original instanceof Collection<?> elements && copy instanceof Collection<?> copies) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal.json;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.ExactReading;
 import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
@@ -19,7 +20,7 @@ import java.io.Serializable;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -29,7 +30,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,24 +125,19 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         if (isLeftToStandard(value)) {
             return standard.marshal(value);
         }
-        return encode(value, loss -> {
-            if (!hasLoggedLoss.getAndSet(true)) {
-                LOG.warn("A cached value differs from the original, because {}", loss);
-            }
-        });
+        CheckedEncoding encoding = encode(value);
+        if (encoding.loss() != null && !hasLoggedLoss.getAndSet(true)) {
+            LOG.warn("A cached value differs from the original, because {}", encoding.loss());
+        }
+        return encoding.bytes();
     }
 
     @Override
     public CheckedEncoding marshalChecked(Object value) {
-        if (isLeftToStandard(value)) {
-            return LossDetector.marshalChecked(standard, value);
-        }
-        List<String> losses = new ArrayList<>();
-        byte[] bytes = encode(value, losses::add);
-        return new CheckedEncoding(bytes, losses.isEmpty() ? null : losses.get(0));
+        return isLeftToStandard(value) ? LossDetector.marshalChecked(standard, value) : encode(value);
     }
 
-    private byte[] encode(Object value, Consumer<String> onLoss) {
+    private CheckedEncoding encode(Object value) {
         List<Type> candidates = declared.values().stream()
                 .filter(type -> raw(type).isInstance(value))
                 .sorted(Comparator.comparing((Type type) -> raw(type) != value.getClass())
@@ -158,10 +153,10 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         }
         byte[] serialized = first == null ? null : writeStandard(value, first);
         if (serialized != null) {
-            return serialized;
+            return new CheckedEncoding(serialized, null);
         }
         for (Type type : candidates) {
-            byte[] patched = writePatched(value, type, Objects.requireNonNull(first), onLoss);
+            CheckedEncoding patched = writePatched(value, type, Objects.requireNonNull(first));
             if (patched != null) {
                 return patched;
             }
@@ -198,7 +193,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
     }
 
     /** Returns JSON with a {@link JsonPatch}, or without if that does not restore the value either; null if JSON loses data. */
-    private byte @Nullable [] writePatched(Object value, Type type, MarshalException refusal, Consumer<String> onLoss) {
+    private @Nullable CheckedEncoding writePatched(Object value, Type type, MarshalException refusal) {
         byte[] name = StringCodec.encode(type.getTypeName());
         byte[] json;
         Object copy;
@@ -224,16 +219,12 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
                     .writeRaw(json)
                     .toBytes();
             if (JsonComparison.firstDifference(value, unmarshal(bytes)) == null) {
-                return bytes;
+                return new CheckedEncoding(bytes, null);
             }
         } catch (RuntimeException | StackOverflowError e) {
             LOG.debug("The JSON of {} cannot be patched", type, e);
         }
-        if (!hasSameData) {
-            return null;
-        }
-        onLoss.accept(String.valueOf(refusal.getMessage()));
-        return encoding(type, json);
+        return hasSameData ? new CheckedEncoding(encoding(type, json), String.valueOf(refusal.getMessage())) : null;
     }
 
     /** Returns whether the part is a library's map, such as a {@code JdbcTemplate} row, whose cells have no declared types. */
@@ -241,13 +232,15 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         return part instanceof Map && !JdkClassAllowList.isJdk(part.getClass());
     }
 
-    private byte[] write(Object value, Type type) {
+    private CheckedEncoding write(Object value, Type type) {
         String refusal = "an object of " + value.getClass() + " cannot be stored as JSON of " + type.getTypeName();
         byte[] json;
+        Object copy;
         String difference;
         try {
             json = codec.write(value, type);
-            difference = JsonComparison.firstDifference(value, codec.read(json, 0, type));
+            copy = codec.read(json, 0, type);
+            difference = JsonComparison.firstDifference(value, copy);
         } catch (IOException | RuntimeException | StackOverflowError e) {
             throw MarshalException.unrepresentable(refusal + ": " + firstLine(e), e);
         }
@@ -258,7 +251,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
                             + " or exclude the field with transient or @JsonIgnore",
                     null);
         }
-        return encoding(type, json);
+        return new CheckedEncoding(encoding(type, json), null, null, copy);
     }
 
     private static byte[] encoding(Type type, byte[] json) {
@@ -306,7 +299,20 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         if (value == null) {
             throw new MarshalException("the bytes are corrupt: the JSON of a value is null");
         }
+        if (ExactReading.isActive()) {
+            ExactReading.require(patch == null && isComplete(value, type, body.readRest()), value.getClass());
+        }
         return value;
+    }
+
+    /** Returns whether the JSON has exactly the properties of the value, whose classes omit no field. */
+    private boolean isComplete(Object value, Type type, byte[] json) {
+        try {
+            return Arrays.equals(json, codec.write(value, type))
+                    && !JsonComparison.mayOmitFields(value, codec.read(json, 0, type));
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            return false;
+        }
     }
 
     /** An application that has declared its own types, and lacks the classes of this one, has replaced it. */
