@@ -108,7 +108,7 @@ final class CacheComponents<K, V> {
                 ? null
                 : new NearBounds(nearEntries, settings.near().maxStaleness());
         client = new CacheClient(store, cacheId, name, readLevel, nearBounds, this::closeSoon);
-        codec = MarshallerSelector.codec(name, configuration, manager).of(client);
+        codec = MarshallerSelector.codec(name, configuration, manager).of(client, manager.executor());
         codec.applyDefinition(info.definition());
         isPartitioned = info.definition().isPartitioned();
         near = nearBounds == null

@@ -241,8 +241,9 @@ class NearCacheTest extends JCacheFixture {
                     ConcordConfiguration.builder(Label.class, String.class);
             Cache<Label, String> cache =
                     manager.createCache(name + on, (on ? labels : labels.withoutNearCache()).build());
-            cache.put(new Label("a"), "small");
-            cache.put(new Label("A"), "large");
+            ConcordCache<Label, String> loading = (ConcordCache<Label, String>) cache;
+            loading.get(new Label("a"), label -> "small");
+            loading.get(new Label("A"), label -> "large");
             for (int i = 0; i < 2; i++) {
                 assertThat(cache.get(new Label("a"))).isEqualTo("small");
                 assertThat(cache.get(new Label("A"))).isEqualTo("large");

@@ -1,5 +1,6 @@
 package io.concordcache.annotations.key;
 
+import io.concordcache.raft.marshal.inspect.Elements;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
 import java.util.ArrayList;
 import java.util.Calendar;

@@ -2,7 +2,10 @@ package io.concordcache.annotations.key;
 
 import static io.concordcache.raft.marshal.inspect.EqualsProbe.replaced;
 
+import io.concordcache.raft.marshal.inspect.Elements;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
+import io.concordcache.raft.marshal.inspect.IgnoredFields;
+import io.concordcache.raft.marshal.inspect.IgnoredFields.Slot;
 import io.concordcache.raft.marshal.inspect.ObjectShape;
 import io.concordcache.raft.marshal.inspect.Variants;
 import java.util.ArrayList;
@@ -38,19 +41,15 @@ public final class BeanReducer {
 
     private static final int BYTES = 4096;
 
-    /** The place of a part in the bean. */
-    private interface Slot {
-        /** Returns a copy of the bean with this part in the place. */
-        Object with(Object part);
-    }
-
     /** A part of the final copy, and what stands for it in the state. */
     private record Reduced(Object value, Object state) {}
 
     private final Object bean;
+    private final IgnoredFields probe;
 
     private BeanReducer(Object bean) {
         this.bean = bean;
+        this.probe = new IgnoredFields(bean);
     }
 
     /** Returns the state, or throws an {@link IllegalArgumentException} that says why none identifies the bean. */
@@ -67,10 +66,6 @@ public final class BeanReducer {
         return EqualsProbe.areMutuallyEqual(bean, copy);
     }
 
-    private boolean fits(Slot slot, Object part) {
-        return isEqual(() -> slot.with(part));
-    }
-
     private Reduced reducePart(Object part, Slot slot, int depth) {
         require(depth < DEPTH, "it is nested too deeply");
         if (BeanShapes.of(part.getClass()) != null) {
@@ -82,17 +77,20 @@ public final class BeanReducer {
             return reduceContainer(part, elements, slot, depth);
         }
         Object normal = Variants.normalForms(part).stream()
-                .filter(form -> fits(slot, form) && isHashedAsItIs(form, slot))
+                .filter(form -> probe.fits(slot, form) && isHashedAsItIs(form, slot))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("equals converts a field before it compares it"));
         require(
-                Variants.neighbors(normal).stream().noneMatch(other -> fits(slot, other)),
+                Variants.neighbors(normal).stream().noneMatch(other -> probe.fits(slot, other)),
                 "equals compares only a part of a field");
         return new Reduced(normal, normal);
     }
 
     private Reduced reduceBean(Object part, Slot slot, int depth) {
-        ObjectShape shape = mostGeneralShape(part, slot);
+        ObjectShape shape = probe.mostGeneralShape(part, slot, BeanShapes::of);
+        if (shape == null) {
+            throw new IllegalArgumentException("it is not equal to its copy, like a proxy or an entity without an id");
+        }
         List<@Nullable Object> values = shape.read(part); // after equals has filled any lazy fields
         List<Integer> compared = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {
@@ -104,10 +102,7 @@ public final class BeanReducer {
             }
             if (isEqual(() -> slot.with(shape.create(replaced(values, field, unset))))) {
                 require(
-                        Variants.neighbors(value).stream()
-                                .filter(other -> other.getClass() == value.getClass())
-                                .limit(1)
-                                .allMatch(other -> fits(fieldSlot(shape, values, field, slot), other)),
+                        probe.ignores(shape, values, field, slot),
                         "equals accepts a missing value in place of a field");
                 values.set(i, unset);
             } else {
@@ -129,21 +124,6 @@ public final class BeanReducer {
         }
         compared.forEach(field -> requireFixedPosition(shape, values, field, slot));
         return new Reduced(shape.create(values), new BeanState(shape.type(), state));
-    }
-
-    /** An instance of a subclass may equal one of its superclass. */
-    private ObjectShape mostGeneralShape(Object part, Slot slot) {
-        ObjectShape general = null;
-        for (Class<?> type = part.getClass(); type != null; type = type.getSuperclass()) {
-            ObjectShape shape = BeanShapes.of(type);
-            if (shape != null && isEqual(() -> slot.with(shape.create(shape.read(part))))) {
-                general = shape;
-            }
-        }
-        if (general == null) {
-            throw new IllegalArgumentException("it is not equal to its copy, like a proxy or an entity without an id");
-        }
-        return general;
     }
 
     private void requireFixedPosition(ObjectShape shape, List<@Nullable Object> values, int field, Slot slot) {

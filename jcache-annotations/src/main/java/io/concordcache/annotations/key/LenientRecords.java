@@ -1,6 +1,7 @@
 package io.concordcache.annotations.key;
 
 import io.concordcache.raft.marshal.inspect.ConversionFinder;
+import io.concordcache.raft.marshal.inspect.Elements;
 import io.concordcache.raft.marshal.inspect.EqualsProbe;
 import io.concordcache.raft.marshal.inspect.KeyConversion;
 import io.concordcache.raft.marshal.inspect.ObjectShape;

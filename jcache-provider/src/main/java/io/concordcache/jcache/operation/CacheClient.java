@@ -16,6 +16,7 @@ import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -35,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -364,9 +366,13 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         return reader.copyHits();
     }
 
-    /** Releases the near-cache entries. */
+    /** Releases the near-cache entries, and the subscription of the key resolver. */
     public void close() {
         reader.close();
+        LegacyKeyResolver known = names;
+        if (known != null) {
+            known.close();
+        }
     }
 
     public List<@Nullable Entry> getAll(List<Bytes> keys) {
@@ -427,8 +433,8 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
     }
 
     /** Installs and returns the resolver for a cache whose equal keys may have several encodings. */
-    LegacyKeyResolver installKeyResolver(KeyMarshaller keys) {
-        LegacyKeyResolver known = new LegacyKeyResolver(this, keys);
+    LegacyKeyResolver installKeyResolver(KeyMarshaller keys, Executor executor) {
+        LegacyKeyResolver known = new LegacyKeyResolver(this, keys, executor);
         names = known;
         return known;
     }
@@ -451,6 +457,25 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
                     return true;
                 },
                 false);
+    }
+
+    /** Visits all keys, unless the client lacks read permission. A read deadline would keep a long scan from ever ending. */
+    @Override
+    public void forEachName(Consumer<Bytes> action) {
+        var _ = ifAllowed(
+                () -> {
+                    ReadDeadline.check();
+                    return ReadDeadline.exempt(() -> {
+                        store.keys(cacheId, ReadLevel.LINEARIZABLE).forEachRemaining(action);
+                        return true;
+                    });
+                },
+                false);
+    }
+
+    @Override
+    public CacheStore.Subscription subscribeIfAllowed(ChangeListener listener) {
+        return ifAllowed(() -> store.subscribe(cacheId, listener), () -> {});
     }
 
     /**

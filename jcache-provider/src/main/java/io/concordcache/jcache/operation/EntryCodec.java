@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,10 +82,10 @@ public final class EntryCodec<K, V> {
     /**
      * Returns a codec whose {@link #key} uses the client to locate an existing entry stored under a legacy encoding.
      */
-    public EntryCodec<K, V> of(CacheClient client) {
+    public EntryCodec<K, V> of(CacheClient client, Executor executor) {
         return keyMarshaller instanceof KeyMarshaller keys
                 ? new EntryCodec<>(
-                        cacheName, keyType, valueType, keys, valueMarshaller, client.installKeyResolver(keys))
+                        cacheName, keyType, valueType, keys, valueMarshaller, client.installKeyResolver(keys, executor))
                 : this;
     }
 
@@ -94,7 +95,7 @@ public final class EntryCodec<K, V> {
     }
 
     /**
-     * Returns the bytes of a key. For a key that 0.1 encoded in several ways, it may query the store and fail like
+     * Returns the bytes of a key. For a key that earlier releases encoded in several ways, it may query the store and fail like
      * {@link CacheClient#getAll}.
      */
     public Bytes key(Object key) {
@@ -105,13 +106,34 @@ public final class EntryCodec<K, V> {
         return locate(forms(key));
     }
 
+    /** Returns the {@link #key}, followed by the encoding for a new entry if that differs. */
+    public List<Bytes> presentAndNextKey(Object key) {
+        if (key instanceof String || names == null) {
+            return List.of(key(key));
+        }
+        KeyForms forms = forms(key);
+        Bytes present = locate(forms);
+        return present.equals(forms.stored) ? List.of(present) : List.of(present, forms.stored);
+    }
+
     /** Like {@link #key}, but returns null instead of querying the store. */
     public @Nullable Bytes keyIfKnown(Object key) {
         if (key instanceof String || names == null) {
             return key(key);
         }
         KeyMarshaller.Encodings all = encodings(key);
-        return !all.mayHaveMore() && hasOneForm(all) && !hasSeenLegacyNames() ? Bytes.wrap(all.stored()) : null;
+        boolean mayHaveOthers = all.mayHaveMore() || all.isReduced() || KeyMarshaller.findConversion(key) != null;
+        return !mayHaveOthers && hasOneForm(all) && !hasSeenLegacyNames() ? Bytes.wrap(all.stored()) : null;
+    }
+
+    /** Returns whether the key cannot be marshalled, although an earlier release may have stored it. */
+    boolean rejectsKey(Object key) {
+        try {
+            var _ = keyMarshaller.marshal(key);
+            return false;
+        } catch (MarshalException e) {
+            return true;
+        }
     }
 
     /** Returns the hash slot of a key's canonical encoding, which equal keys share. Does not block. */
@@ -151,6 +173,8 @@ public final class EntryCodec<K, V> {
         KeyMarshaller.Encodings all = encodings(key);
         if (all.mayHaveMore()) {
             Objects.requireNonNull(names).scanForRareNames();
+        } else if (all.isReduced()) {
+            Objects.requireNonNull(names).watchForUnreducedNames();
         }
         Bytes stored = Bytes.wrap(all.stored());
         return new KeyForms(
@@ -171,14 +195,20 @@ public final class EntryCodec<K, V> {
 
     private boolean hasOneForm(KeyMarshaller.Encodings all) {
         return all.isUnique()
-                || (hasCanonicalKeys() && Objects.requireNonNull(names).skipsDerivedNames());
+                || (!all.isReduced()
+                        && hasCanonicalKeys()
+                        && Objects.requireNonNull(names).skipsDerivedNames());
     }
 
     /** Returns the encoding under which the entry is or will be stored. Queries the store if there can be several. */
     Bytes locate(KeyForms forms) {
-        return forms.all.size() == 1 && !hasSeenLegacyNames()
-                ? forms.stored
-                : Objects.requireNonNull(names).findExisting(forms.stored, forms.all);
+        return Objects.requireNonNull(names).findExisting(forms.stored, forms.all);
+    }
+
+    /** See {@link LegacyKeyResolver#knownNames}. */
+    @Nullable
+    List<Bytes> knownNames(KeyForms forms) {
+        return Objects.requireNonNull(names).knownNames(forms.all);
     }
 
     /** Returns whether an entry may be stored under an encoding that cannot be derived from its key. */
@@ -287,7 +317,7 @@ public final class EntryCodec<K, V> {
      * tell the copy from it, as by a transient field. Does not block.
      */
     public <T> T copyKey(T key) {
-        return copy(keyMarshaller, key);
+        return copy(keyMarshaller instanceof KeyMarshaller keys ? keys.withAllFields() : keyMarshaller, key);
     }
 
     /** Like {@link #copyKey}, for a value. */

@@ -4,6 +4,8 @@ import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.key.KeyMarshaller;
+import io.concordcache.raft.store.CacheStore.Subscription;
+import io.concordcache.raft.store.ChangeListener;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -15,13 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the encoding ("name") under which a key's entry is stored. Equal keys have one canonical name, but 0.1 stored
- * some under other names. An entry keeps its name for as long as it exists, so each operation still affects a single
- * store key, and 0.1 applications still find their entries.
+ * some under other names, and releases up to 0.7.0 include the fields that {@code equals} ignores. An entry keeps its name for as long as it exists, so each operation still affects a single
+ * store key, and applications on those releases still find their entries.
  *
  * <p>If a key has several entries, the newest wins; the others are evicted without an event when the key is looked up.
  * Thread-safe.
@@ -38,16 +45,22 @@ public final class LegacyKeyResolver {
 
     private final Entries client;
     private final KeyMarshaller keys;
-    /** The non-canonical names seen so far, by canonical name; the oldest are evicted first. Guarded by itself. */
-    private final Map<Bytes, Set<Bytes>> met = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
+    private final CreatedNames created;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Bytes, Set<Bytes>> eldest) {
-            return size() > MAX_KNOWN;
-        }
-    };
+    /** The non-canonical names seen so far, by canonical name. */
+    private final Map<Bytes, List<Bytes>> met = new ConcurrentHashMap<>();
 
+    /** The keys of {@link #met}, oldest first. Guards the changes of both. */
+    private final Deque<Bytes> metOrder = new ArrayDeque<>();
+
+    private final ReentrantLock scanning = new ReentrantLock();
+
+    /** Counts the times that names may have been created unnoticed; the first is before the subscription. */
+    private final AtomicLong gaps = new AtomicLong(1);
+
+    private volatile long scannedGaps;
+    private volatile @Nullable Subscription subscription;
+    private volatile boolean isClosed;
     private volatile boolean anyMet;
     private volatile boolean rareAreMet;
     private volatile boolean skipsDerivedNames;
@@ -58,12 +71,17 @@ public final class LegacyKeyResolver {
 
         void forEachLegacyName(Consumer<Bytes> action);
 
+        void forEachName(Consumer<Bytes> action);
+
+        Subscription subscribeIfAllowed(ChangeListener listener);
+
         void evict(Bytes key, long version);
     }
 
-    LegacyKeyResolver(Entries client, KeyMarshaller keys) {
+    LegacyKeyResolver(Entries client, KeyMarshaller keys, Executor executor) {
         this.client = client;
         this.keys = keys;
+        this.created = new CreatedNames(this::rememberIfLegacy, gaps::incrementAndGet, executor);
     }
 
     /** Records in the attributes of a new cache that its entries have canonical names. */
@@ -116,22 +134,90 @@ public final class LegacyKeyResolver {
         }
     }
 
-    /** Returns whether any non-canonical name has been seen. */
-    boolean hasSeenLegacyNames() {
-        return anyMet;
+    /**
+     * Learns the names that include ignored fields, which cannot be derived from an equal key. Scans the cache once, and from then on follows its
+     * new entries, which an application on an earlier release may create. Concurrent callers wait for the scan.
+     */
+    void watchForUnreducedNames() {
+        if (scannedGaps == gaps.get()) {
+            return;
+        }
+        scanning.lock();
+        try {
+            long known = gaps.get();
+            if (scannedGaps != known) {
+                if (subscription == null) {
+                    subscription = client.subscribeIfAllowed(created);
+                }
+                client.forEachName(this::rememberIfLegacy);
+                scannedGaps = known;
+            }
+        } finally {
+            scanning.unlock();
+            if (isClosed) {
+                close();
+            }
+        }
     }
 
-    private Set<Bytes> legacyNames(Bytes name) {
-        synchronized (met) {
-            return Set.copyOf(met.getOrDefault(name, Set.of()));
+    /** Stops following the new entries. */
+    void close() {
+        isClosed = true;
+        Subscription current = subscription;
+        if (current != null) {
+            current.close();
         }
+    }
+
+    private void rememberIfLegacy(Bytes name) {
+        Bytes first = canonical(name);
+        if (!first.equals(name)) {
+            remember(first, name);
+        }
+    }
+
+    /** Returns whether any non-canonical name has been seen. */
+    boolean hasSeenLegacyNames() {
+        created.catchUp();
+        return anyMet || (subscription != null && scannedGaps != gaps.get());
+    }
+
+    private List<Bytes> legacyNames(Bytes name) {
+        return met.getOrDefault(name, List.of());
     }
 
     private void remember(Bytes name, Bytes other) {
-        synchronized (met) {
-            met.computeIfAbsent(name, first -> new HashSet<>()).add(other);
+        synchronized (metOrder) {
+            List<Bytes> known = legacyNames(name);
+            if (!known.contains(other) && met.put(name, with(known, List.of(other))) == null) {
+                metOrder.add(name);
+                if (metOrder.size() > MAX_KNOWN) {
+                    met.remove(metOrder.remove());
+                }
+            }
             anyMet = true;
         }
+    }
+
+    private static List<Bytes> with(List<Bytes> names, List<Bytes> more) {
+        return more.isEmpty()
+                ? names
+                : Stream.concat(names.stream(), more.stream()).distinct().toList();
+    }
+
+    /**
+     * Returns all names under which the entry of a key may be stored, or null if that takes a scan. Does not use the store.
+     *
+     * @param names the names that can be derived from the key, the canonical one first
+     */
+    @Nullable
+    List<Bytes> knownNames(List<Bytes> names) {
+        return subscription != null && scannedGaps != gaps.get() ? null : withLegacyNames(names);
+    }
+
+    private List<Bytes> withLegacyNames(List<Bytes> names) {
+        created.catchUp();
+        return anyMet ? with(names, legacyNames(names.getFirst())) : names;
     }
 
     /**
@@ -141,10 +227,10 @@ public final class LegacyKeyResolver {
      * @param names the names that can be derived from the key, the canonical one first
      */
     Bytes findExisting(Bytes stored, List<Bytes> names) {
-        Set<Bytes> all = new LinkedHashSet<>(names);
-        if (anyMet) {
-            all.addAll(legacyNames(names.get(0)));
+        if (subscription != null) {
+            watchForUnreducedNames();
         }
+        List<Bytes> all = withLegacyNames(names);
         Map<Bytes, Entry> existing = all.size() == 1 ? Map.of() : findExisting(all);
         return existing.isEmpty() ? stored : newest(existing);
     }
@@ -221,7 +307,7 @@ public final class LegacyKeyResolver {
             Set<Bytes> several = new LinkedHashSet<>();
             if (anyMet) {
                 for (Bytes first : canonicalNames.values()) {
-                    Set<Bytes> others = legacyNames(first);
+                    List<Bytes> others = legacyNames(first);
                     if (!others.isEmpty()) {
                         several.add(first);
                         several.addAll(others);
@@ -241,7 +327,7 @@ public final class LegacyKeyResolver {
             existing.keySet()
                     .removeIf(each -> !each.equals(first) && !legacyNames(first).contains(each));
             if (existing.containsKey(first)) {
-                // The canonical name has been or will be returned. A newer entry written by a 0.1 application is kept
+                // The canonical name has been or will be returned. A newer entry written by an earlier release is kept
                 // beside it.
                 existing.forEach((other, entry) -> {
                     if (entry.version() < version(existing, first)) {

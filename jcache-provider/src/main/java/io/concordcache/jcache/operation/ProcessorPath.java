@@ -6,6 +6,7 @@ import io.concordcache.jcache.processor.ProcessorEntry.Action;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
+import java.util.List;
 import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorException;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,9 @@ public final class ProcessorPath<K, V> {
             reads.applyAccessExpiry(bytes, decided.version());
         }
         boolean wrote = run.action() == Action.CREATE || run.action() == Action.UPDATE;
+        if ((wrote || run.action() == Action.REMOVE) && writes.convertingKeys().hasSpellings(key)) {
+            var _ = writes.removeOtherSpellings(List.of(key));
+        }
         return new Processed<>(
                 run.result(),
                 seen != null,
@@ -88,6 +92,7 @@ public final class ProcessorPath<K, V> {
             case NONE, ACCESS -> null;
             case LOAD -> new Mutation.Put(codec.value(entry.newValue()), expiry.forCreation());
             case CREATE, UPDATE -> {
+                writes.convertingKeys().requireStorable(key);
                 Bytes value = codec.value(entry.newValue());
                 Expiry ttl = seen == null
                         ? expiry.forCreation()

@@ -9,7 +9,6 @@ import io.concordcache.raft.core.value.Condition;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
-import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -46,6 +45,7 @@ public final class WritePath<K, V> {
     private final PolicyPuts puts;
     private final KeyLocks locks;
     private final ReadPath<K, V> reads;
+    private final ConvertingKeys convertingKeys;
 
     public WritePath(
             CacheClient client,
@@ -63,6 +63,30 @@ public final class WritePath<K, V> {
         this.puts = new PolicyPuts(client, expiry);
         this.locks = locks;
         this.reads = reads;
+        this.convertingKeys = new ConvertingKeys(codec, client.cacheName());
+    }
+
+    public ConvertingKeys convertingKeys() {
+        return convertingKeys;
+    }
+
+    private Bytes keyToStore(K key) {
+        convertingKeys.requireStorable(key);
+        return codec.key(key);
+    }
+
+    /** Completes a write by removing the entries of equal keys that have other encodings. */
+    private WriteResult reachingEqualKeys(K key, WriteResult written) {
+        if (written.applied() && convertingKeys.hasSpellings(key)) {
+            var _ = removeOtherSpellings(List.of(key));
+        }
+        return written;
+    }
+
+    /** See {@link ConvertingKeys#otherSpellings}. Returns the number of entries. */
+    int removeOtherSpellings(Collection<?> keys) {
+        Predicate<Bytes> others = convertingKeys.otherSpellings(keys);
+        return others == null ? 0 : dropIf(others);
     }
 
     /**
@@ -119,16 +143,16 @@ public final class WritePath<K, V> {
 
     /** Stores a value. */
     public WriteResult put(K key, V value, Returning returning) {
-        return put(key, value, null, returning);
+        return reachingEqualKeys(key, put(key, value, null, returning));
     }
 
     /** Stores a value with the given expiry, overriding the policy. */
     public WriteResult put(K key, V value, Expiry ttl) {
-        return put(key, value, ttl, Returning.NOTHING);
+        return reachingEqualKeys(key, put(key, value, ttl, Returning.NOTHING));
     }
 
     private WriteResult put(K key, V value, @Nullable Expiry ttl, Returning returning) {
-        Bytes bytes = codec.key(key);
+        Bytes bytes = keyToStore(key);
         Bytes stored = codec.value(value);
         if (ttl != null) {
             reads.discardAccess(bytes);
@@ -151,7 +175,7 @@ public final class WritePath<K, V> {
 
     /** Stores a value if there is none. */
     public WriteResult putIfAbsent(K key, V value) {
-        Bytes bytes = codec.key(key);
+        Bytes bytes = keyToStore(key);
         Bytes stored = codec.value(value);
         if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
             Mutation put = new Mutation.Put(stored, expiry.forCreation());
@@ -172,51 +196,60 @@ public final class WritePath<K, V> {
 
     /** Stores a value if there is one. */
     public WriteResult replace(K key, V value, Returning returning) {
-        Bytes bytes = codec.key(key);
+        Bytes bytes = keyToStore(key);
         Bytes stored = codec.value(value);
         if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
-            return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forUpdate()), returning);
+            return reachingEqualKeys(
+                    key, write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forUpdate()), returning));
         }
-        return change(bytes, seen -> seen == null ? null : put(seen, stored, null), () -> writeThrough(key, value));
+        return reachingEqualKeys(
+                key,
+                change(bytes, seen -> seen == null ? null : put(seen, stored, null), () -> writeThrough(key, value)));
     }
 
     /** Stores a value if the current one equals {@code oldValue}. A mismatch counts as an access. */
     public WriteResult replace(K key, V oldValue, V newValue) {
-        Bytes bytes = codec.key(key);
+        Bytes bytes = keyToStore(key);
         codec.checkValue(oldValue);
         Bytes stored = codec.value(newValue);
-        return changeIfEqual(bytes, oldValue, seen -> put(seen, stored, null), () -> writeThrough(key, newValue));
+        return reachingEqualKeys(
+                key,
+                changeIfEqual(bytes, oldValue, seen -> put(seen, stored, null), () -> writeThrough(key, newValue)));
     }
 
     /** Stores a value if the entry has this version. */
     public WriteResult replace(K key, long version, V value) {
-        Bytes bytes = codec.key(key);
+        Bytes bytes = keyToStore(key);
         Bytes stored = codec.value(value);
-        return change(
-                bytes,
-                seen -> seen == null || seen.version() != version ? null : put(seen, stored, null),
-                () -> writeThrough(key, value));
+        return reachingEqualKeys(
+                key,
+                change(
+                        bytes,
+                        seen -> seen == null || seen.version() != version ? null : put(seen, stored, null),
+                        () -> writeThrough(key, value)));
     }
 
     /** Removes an entry. The writer is called even if there is none. */
     public WriteResult remove(K key, Returning returning) {
         Bytes bytes = codec.key(key);
-        if (!loaderAndWriter.writesThrough()) {
-            return write(bytes, Condition.ANY, Mutation.REMOVE, returning);
-        }
-        return exclusively(bytes, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key));
+        return reachingEqualKeys(
+                key,
+                loaderAndWriter.writesThrough()
+                        ? exclusively(bytes, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key))
+                        : write(bytes, Condition.ANY, Mutation.REMOVE, returning));
     }
 
     /** Removes an entry if its value equals {@code oldValue}. A mismatch counts as an access. */
     public WriteResult remove(K key, V oldValue) {
         Bytes bytes = codec.key(key);
         codec.checkValue(oldValue);
-        return changeIfEqual(bytes, oldValue, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key));
+        return reachingEqualKeys(
+                key, changeIfEqual(bytes, oldValue, seen -> Mutation.REMOVE, () -> loaderAndWriter.delete(key)));
     }
 
     /** Removes an entry without calling the writer; returns whether there was one. */
     public boolean invalidate(K key) {
-        return write(codec.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING)
+        return reachingEqualKeys(key, write(codec.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING))
                 .existed();
     }
 
@@ -226,18 +259,21 @@ public final class WritePath<K, V> {
         for (int from = 0; from < all.size(); from += CHUNK) {
             var _ = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
         }
+        var _ = removeOtherSpellings(keys);
     }
 
     /** Like {@link #invalidate} for the keys that match or cannot be decoded; returns the number of entries. */
     public int invalidateIf(Predicate<? super K> predicate) {
+        return dropIf(bytes -> {
+            K key = codec.findKey(bytes);
+            return key == null || predicate.test(key);
+        });
+    }
+
+    private int dropIf(Predicate<Bytes> matches) {
         // An earlier load is either refused by the fence, or stored before it and so found by the scan.
         fenceLoads();
-        return client.sweep(
-                bytes -> {
-                    K key = codec.findKey(bytes);
-                    return key == null || predicate.test(key);
-                },
-                this::drop);
+        return client.sweep(matches, this::drop);
     }
 
     public boolean writesThrough() {
@@ -325,10 +361,16 @@ public final class WritePath<K, V> {
      * are stored and its exception is thrown.
      */
     public int putAll(Map<? extends K, ? extends V> map) {
+        int stored = putEach(map);
+        var _ = removeOtherSpellings(map.keySet());
+        return stored;
+    }
+
+    private int putEach(Map<? extends K, ? extends V> map) {
         Map<K, Map.Entry<Bytes, Bytes>> writes = new LinkedHashMap<>();
         List<Cache.Entry<? extends K, ? extends V>> entries = new ArrayList<>();
         map.forEach((key, value) -> {
-            writes.put(key, Map.entry(codec.key(key), codec.value(value)));
+            writes.put(key, Map.entry(keyToStore(key), codec.value(value)));
             entries.add(new ConcordEntry<>(key, value));
         });
         if (!loaderAndWriter.writesThrough() || entries.isEmpty()) {
@@ -369,6 +411,10 @@ public final class WritePath<K, V> {
      * are removed and its exception is thrown.
      */
     public int removeAll(Set<? extends K> keys) {
+        return removeEach(keys) + removeOtherSpellings(keys);
+    }
+
+    private int removeEach(Set<? extends K> keys) {
         Map<K, Bytes> bytes = new LinkedHashMap<>();
         keys.forEach(key -> bytes.put(key, codec.key(key)));
         if (!loaderAndWriter.writesThrough() || bytes.isEmpty()) {
@@ -408,7 +454,7 @@ public final class WritePath<K, V> {
     }
 
     /**
-     * Passes all keys to {@code removal} in chunks. Directly removes the entries that it would miss: this node cannot decode their key, or the chunk holds
+     * Passes all keys to {@code removal} in chunks. Directly removes the entries that it would miss: this node cannot decode their key or rejects it, or the chunk holds
      * an equal key in another form.
      */
     public void forChunksOfKeys(Consumer<Set<K>> removal) {
@@ -416,7 +462,7 @@ public final class WritePath<K, V> {
         for (Iterator<Bytes> keys = client.keys(); keys.hasNext(); ) {
             Bytes bytes = keys.next();
             K key = codec.findKey(bytes);
-            if (key == null || !chunk.add(key) || hasChangedForm(key, bytes)) {
+            if (key == null || codec.rejectsKey(key) || !chunk.add(key)) {
                 var _ = client.write(bytes, Condition.ANY, Mutation.REMOVE);
             }
             if (chunk.size() == CHUNK) {
@@ -425,11 +471,6 @@ public final class WritePath<K, V> {
             }
         }
         removal.accept(chunk);
-    }
-
-    /** The {@code hashCode} of a key that converts a field may have filled a lazy field with the normal form. */
-    private boolean hasChangedForm(K key, Bytes stored) {
-        return KeyMarshaller.findConversion(key) != null && !codec.key(key).equals(stored);
     }
 
     /** Removes all entries without events and without calling the writer. */

@@ -144,15 +144,16 @@ class ShiroIT {
     }
 
     @Test
-    void aPrincipalThatComparesOnlyItsIdGetsAWarningAboutEvictions() {
+    void principalsThatCompareOnlyTheirIdShareAnEntry() {
         Cache<Object, Object> cache = CLIENTS.first.createCache("by-id", new MutableConfiguration<>());
-        try (LogLines log = new LogLines("io.concordcache")) {
-            cache.put(new SimplePrincipalCollection(new ComparedById(7, "ann"), "users"), "clerk");
-            assertThat(log.warnings())
-                    .singleElement()
-                    .asString()
-                    .contains(ComparedById.class.getName(), "equals ignores name", "eviction");
-        }
+        cache.put(new SimplePrincipalCollection(new ComparedById(7, "ann"), "users"), "clerk");
+        Cache<Object, Object> other = CLIENTS.second.getCache("by-id");
+        PrincipalCollection renamed = new SimplePrincipalCollection(new ComparedById(7, "anne"), "users");
+        assertThat(other.get(renamed)).isEqualTo("clerk");
+        assertThat(other.get(new SimplePrincipalCollection(new ComparedById(8, "ann"), "users")))
+                .isNull();
+        assertThat(other.remove(renamed)).isTrue();
+        assertThat(cache).isEmpty();
     }
 
     @Test

@@ -40,7 +40,6 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -367,40 +366,6 @@ class KeyMarshallerTest {
         }
     }
 
-    static final class LazyHash implements Serializable {
-        private final String text;
-        private int hash;
-
-        LazyHash(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof LazyHash that && text.equals(that.text);
-        }
-
-        @Override
-        public int hashCode() {
-            if (hash == 0) {
-                hash = text.hashCode();
-            }
-            return hash;
-        }
-    }
-
-    record Ranked(String name, double rank) {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Ranked that && name.equals(that.name);
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hashCode(name);
-        }
-    }
-
     private static List<String> warnings(Runnable during) {
         List<String> logged;
         try (LogLines lines = new LogLines(KeyMarshaller.class.getName())) {
@@ -423,14 +388,6 @@ class KeyMarshallerTest {
                 .singleElement()
                 .asString()
                 .contains("compares identity");
-        assertThat(warnings(() -> KEYS.marshal(new LazyHash("a"))))
-                .singleElement()
-                .asString()
-                .contains("ignores hash.", "transient");
-        assertThat(warnings(() -> KEYS.marshal(new Ranked("a", 1))))
-                .singleElement()
-                .asString()
-                .contains("ignores rank.");
     }
 
     @Test

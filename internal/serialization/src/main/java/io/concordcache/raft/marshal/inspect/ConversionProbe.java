@@ -113,7 +113,7 @@ final class ConversionProbe {
         return isIgnored || fields[field].getType().isPrimitive() ? null : FieldLayout.get(fields[field], bean);
     }
 
-    /** Returns the conversions that this and earlier instances have shown, one of each kind. Does not modify the bean. */
+    /** Returns the conversions that this and earlier instances have shown. Does not modify the bean. */
     List<KeyConversion> conversionsOf(Object bean) {
         for (int i = 0; shape != null && i < fieldCount(); i++) {
             if ((states.get(i) & sortBit(FieldLayout.get(fields[i], bean))) == 0) {
@@ -196,7 +196,7 @@ final class ConversionProbe {
     }
 
     private synchronized void add(KeyConversion found) {
-        if (conversions.stream().noneMatch(known -> known.kind() == found.kind())) {
+        if (!conversions.contains(found)) {
             conversions = Stream.concat(conversions.stream(), Stream.of(found)).toList();
         }
     }

@@ -10,6 +10,7 @@ import io.concordcache.raft.marshal.format.StreamMark;
 import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.ConversionFinder;
 import io.concordcache.raft.marshal.inspect.KeyConversion;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,17 +24,18 @@ import org.jspecify.annotations.Nullable;
  * it), or on the iteration order of sets and maps. Entries stored by release 0.1 may have other bytes; see
  * {@link #encodings}.
  *
- * <p>Rejects a key that could have the same bytes as an unequal one ({@link KeyVerifier}), and warns once for each
- * class whose equal keys may have different bytes. Thread-safe.
+ * <p>Rejects a key that could have the same bytes as an unequal one ({@link KeyVerifier}). Thread-safe.
  */
 public final class KeyMarshaller implements Marshaller {
     private final StandardMarshaller standard;
+    private final Class<?> declaredType;
     private final String declared;
     private final boolean asBefore;
     private final boolean isForApplication;
 
     private KeyMarshaller(StandardMarshaller standard, Class<?> declared, boolean asBefore) {
         this.standard = standard;
+        this.declaredType = declared;
         this.declared = declared.descriptorString();
         this.asBefore = asBefore;
         this.isForApplication = false;
@@ -47,13 +49,15 @@ public final class KeyMarshaller implements Marshaller {
                         CachedHashCode::restore,
                         0,
                         false));
+        this.declaredType = basic.declaredType;
         this.declared = basic.declared;
         this.asBefore = basic.asBefore;
         this.isForApplication = true;
     }
 
     /**
-     * Returns a marshaller for keys that an application passes to a cache. It omits cached hash codes that differ between JVMs, normalizes
+     * Returns a marshaller for keys that an application passes to a cache. It omits the fields that {@code equals} ignores
+     * ({@link KeyReducer}) and cached hash codes that differ between JVMs, normalizes
      * {@link AclIdentities}, and gives a key whose order may matter an {@linkplain #isOrdered ordered} encoding instead of rejecting it.
      */
     public KeyMarshaller forApplicationKeys() {
@@ -68,6 +72,22 @@ public final class KeyMarshaller implements Marshaller {
     /** Returns why an application's key may equal one with another encoding, or null if no {@code equals} in it is known to convert a field. */
     public static @Nullable KeyConversion findConversion(Object key) {
         return ConversionFinder.find(key, conversion -> !AclIdentities.isIdentity(conversion.type()));
+    }
+
+    /** Like {@link #findConversion}, but disregards a field that {@link #forApplicationKeys} omits because only its normal form is compared. */
+    public static @Nullable KeyConversion findStoredConversion(Object key) {
+        KeyConversion first = findConversion(key);
+        if (first == null || comparesUrl(key)) {
+            return first;
+        }
+        KeyReducer reducer = new KeyReducer(KeyReducer.Filler.UNSET);
+        try {
+            var _ = reducer.reduce(key, Object.class);
+        } catch (RuntimeException e) {
+            return first;
+        }
+        return ConversionFinder.find(
+                key, conversion -> !AclIdentities.isIdentity(conversion.type()) && !reducer.hasOmitted(conversion));
     }
 
     /** @param declared the declared key type; decoded keys remain instances of it */
@@ -95,11 +115,17 @@ public final class KeyMarshaller implements Marshaller {
         private final byte[] stored;
         private final List<byte[]> all;
         private final boolean areMore;
+        private final boolean isReduced;
 
         private Encodings(byte[] stored, List<byte[]> all, boolean areMore) {
+            this(stored, all, areMore, false);
+        }
+
+        private Encodings(byte[] stored, List<byte[]> all, boolean areMore, boolean isReduced) {
             this.stored = stored;
             this.all = all;
             this.areMore = areMore;
+            this.isReduced = isReduced;
         }
 
         /** Returns the encoding for a new entry. */
@@ -107,7 +133,7 @@ public final class KeyMarshaller implements Marshaller {
             return stored;
         }
 
-        /** Returns the canonical encoding, followed by those under which release 0.1 may have stored an equal key. */
+        /** Returns the canonical encoding, followed by those under which an earlier release may have stored an equal key. */
         public List<byte[]> all() {
             return all;
         }
@@ -118,6 +144,11 @@ public final class KeyMarshaller implements Marshaller {
          */
         public boolean mayHaveMore() {
             return areMore;
+        }
+
+        /** Returns whether the key has fields that {@code equals} ignores. Releases up to 0.7.0 store them, with any values. */
+        public boolean isReduced() {
+            return isReduced;
         }
 
         /** Returns whether there is only one encoding to look up. */
@@ -141,12 +172,79 @@ public final class KeyMarshaller implements Marshaller {
             return new Encodings(only, List.of(only), false);
         }
         KeyVerifier verifier = new KeyVerifier(standard);
-        byte[] written = MarshalInternals.marshal(standard, key, verifier);
-        Encodings names = encodings(key, written);
-        KeyConversion conversion = isForApplication ? findConversion(key) : null;
-        if (conversion != null) {
-            KeyEqualityCheck.warnOnce(conversion);
+        byte[] written;
+        try {
+            written = MarshalInternals.marshal(standard, key, verifier);
+        } catch (MarshalException e) {
+            Encodings reduced =
+                    isForApplication && !comparesUrl(key) ? reduce(key) : null; // the failing part may be ignored
+            if (reduced == null) {
+                throw e;
+            }
+            return reduced;
         }
+        Encodings reduced = mayReduce(key, verifier) ? reduce(key) : null;
+        if (reduced == null) {
+            return verified(key, written, verifier);
+        }
+        List<byte[]> all = new ArrayList<>(reduced.all);
+        addNew(all, canonicalStream(written));
+        return new Encodings(reduced.stored, all, false, true);
+    }
+
+    private boolean mayReduce(Object key, KeyVerifier written) {
+        return isForApplication && written.holdsBeans() && !(written.holdsUrl() && comparesUrl(key));
+    }
+
+    /** Probing such a key would query DNS. */
+    private static boolean comparesUrl(Object key) {
+        return ConversionFinder.find(key, conversion -> conversion.type() == URL.class) != null;
+    }
+
+    /** Returns the encoding without ignored fields, or null if there are none. */
+    private @Nullable Encodings reduce(Object key) {
+        MarshalException failure = null;
+        for (KeyReducer.Filler filler : KeyReducer.Filler.values()) {
+            KeyReducer reducer = new KeyReducer(filler);
+            Object reduced = reduce(key, reducer);
+            if (reduced == null) {
+                return null;
+            }
+            try {
+                KeyVerifier verifier = new KeyVerifier(standard);
+                Encodings names = verified(reduced, MarshalInternals.marshal(standard, reduced, verifier), verifier);
+                byte[] canonical = names.all.getFirst();
+                if (KeyComparison.findLossExceptOrder(reduced, standard.unmarshal(canonical), false) == null) {
+                    return new Encodings(canonical, List.of(canonical), false, true);
+                }
+            } catch (MarshalException e) {
+                failure = e;
+            }
+            if (filler == KeyReducer.Filler.CONSTANT && reducer.mayHaveOmittedASource()) {
+                return null;
+            }
+        }
+        if (failure == null) {
+            return null;
+        }
+        throw new MarshalException(
+                "a key of class " + key.getClass().getName()
+                        + " is stored without the fields that equals ignores, and then " + failure.getMessage(),
+                failure);
+    }
+
+    private @Nullable Object reduce(Object key, KeyReducer reducer) {
+        try {
+            return reducer.reduce(key, declaredType);
+        } catch (MarshalException e) {
+            throw e;
+        } catch (RuntimeException e) { // from the application's code, such as a collection
+            throw new MarshalException("a key of class " + key.getClass().getName() + " could not be copied: " + e, e);
+        }
+    }
+
+    private Encodings verified(Object key, byte[] written, KeyVerifier verifier) {
+        Encodings names = encodings(key, written);
         try {
             verifier.verify(key, names.all().get(0));
             return names;
@@ -196,9 +294,31 @@ public final class KeyMarshaller implements Marshaller {
 
     /** Converts any encoding of a key to the canonical one. Returns the same array if it is already canonical. */
     public byte[] canonical(byte[] name) {
+        Encodings reduced = isForApplication ? reduceStored(name) : null;
+        return reduced == null ? canonicalStream(name) : Arrays.equals(reduced.stored, name) ? name : reduced.stored;
+    }
+
+    private @Nullable Encodings reduceStored(byte[] name) {
+        if (name.length == 0 || (name[0] != Tag.SERIALIZED && name[0] != Tag.RECORD)) {
+            return null;
+        }
+        try {
+            Object key = standard.unmarshal(name);
+            return comparesUrl(key) ? null : reduce(key);
+        } catch (MarshalException e) {
+            return null; // no key of this application has that entry
+        }
+    }
+
+    private byte[] canonicalStream(byte[] name) {
         KeyStreamCanonicalizer.Forms forms = KeyStreamCanonicalizer.read(name, declared);
         byte[] canonical = forms == null ? name : forms.canonical();
         return Arrays.equals(canonical, name) ? name : canonical;
+    }
+
+    /** Returns a marshaller that keeps all fields, to copy a key for the application's own code. */
+    public Marshaller withAllFields() {
+        return standard;
     }
 
     /** {@inheritDoc} */

@@ -107,6 +107,16 @@ final class KeyVerifier implements Consumer<Object> {
         }
     }
 
+    /** Returns whether a part is a URL, whose {@code equals} queries DNS. */
+    boolean holdsUrl() {
+        return holdsUrl;
+    }
+
+    /** Returns whether a part belongs to the application or a library. */
+    boolean holdsBeans() {
+        return !parts.isEmpty();
+    }
+
     /** After {@link #verify} has failed: returns whether an encoding that keeps the order of sets and maps identifies the key. */
     boolean losesOnlyOrder(Object key, byte[] canonical) {
         parts.forEach(this::verifyInheritedFields);

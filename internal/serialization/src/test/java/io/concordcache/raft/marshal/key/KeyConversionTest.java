@@ -2,7 +2,6 @@ package io.concordcache.raft.marshal.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -686,24 +685,20 @@ class KeyConversionTest {
     }
 
     @Test
-    void warnsOnceThatRemovalsCanMissAndKeepsTheStoredForm() {
+    void aConvertingKeyKeepsItsStoredForm() {
         KeyMarshaller basic = new KeyMarshaller(
                 new StandardMarshaller(
                         ClassFilter.of(FilterMode.OFF, List.of()), getClass().getClassLoader()),
                 Object.class);
-        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
-            for (String name : List.of("7", "Ann", "ann")) {
-                assertThat(KEYS.marshal(new Login(name))).isEqualTo(basic.marshal(new Login(name)));
-            }
-            assertThat(log.all()).singleElement().asString().contains("$Login", "letter case", "'value'", "can miss");
+        for (String name : List.of("7", "Ann", "ann")) {
+            assertThat(KEYS.marshal(new Login(name))).isEqualTo(basic.marshal(new Login(name)));
         }
     }
 
     @Test
-    void theSourceOfANormalFormIsNotReportedAsIgnored() {
-        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
-            assertThat(KEYS.marshal(new Eager("Ann"))).isNotEmpty();
-            assertThat(log.all()).singleElement().asString().contains("notation");
-        }
+    void aKeyThatComparesOnlyAStoredNormalFormHasOneForm() {
+        assertThat(KEYS.marshal(new Eager("Ann"))).isEqualTo(KEYS.marshal(new Eager("ANN")));
+        assertThat(KeyMarshaller.findStoredConversion(new Eager("Ann"))).isNull();
+        assertThat(KeyMarshaller.findStoredConversion(new Login("Ann"))).isNotNull();
     }
 }

@@ -3,7 +3,6 @@ package io.concordcache.raft.marshal.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.MarshalException;
@@ -440,35 +439,6 @@ class KeyVerifierTest {
         @Override
         Object state() {
             return id;
-        }
-    }
-
-    @Test
-    void warnsAboutAPartWhoseEqualsIgnoresAField() {
-        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
-            keys.marshal(List.of("first"));
-            keys.marshal(List.of("second", new ById()));
-            assertThat(log.all()).singleElement().asString().contains("$ById", "ignores name");
-        }
-    }
-
-    /** As with Lombok's {@code @Getter(lazy = true)}. */
-    static final class Lazy extends Compared implements Serializable {
-        String text;
-
-        @Override
-        Object state() {
-            text = text == null ? "computed" : text;
-            return text;
-        }
-    }
-
-    @Test
-    void warnsAboutALazyFieldWithoutChangingTheKey() {
-        Lazy key = new Lazy();
-        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
-            assertThat(bytes(key)).isEqualTo(bytes(key));
-            assertThat(log.all()).singleElement().asString().contains("$Lazy", "lazy getter");
         }
     }
 

@@ -1,4 +1,4 @@
-package io.concordcache.annotations.key;
+package io.concordcache.raft.marshal.inspect;
 
 import java.lang.reflect.Array;
 import java.util.ArrayList;
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param values the elements, or a map's keys and values in turn
  * @param container creates a similar container from such values; a sorted one has the natural order
  */
-record Elements(List<@Nullable Object> values, Function<List<@Nullable Object>, Object> container) {
+public record Elements(List<@Nullable Object> values, Function<List<@Nullable Object>, Object> container) {
     /** Returns null for any other object. */
     @SuppressWarnings("JdkObsolete") // a copy must fit the application's field
-    static @Nullable Elements of(Object part) {
+    public static @Nullable Elements of(Object part) {
         List<@Nullable Object> values = new ArrayList<>();
         if (part instanceof List<?> list) {
             values.addAll(list);
@@ -49,7 +49,8 @@ record Elements(List<@Nullable Object> values, Function<List<@Nullable Object>, 
         return new Elements(values, all -> array(part.getClass().getComponentType(), all));
     }
 
-    static Object fill(Map<@Nullable Object, @Nullable Object> map, List<@Nullable Object> values) {
+    /** Puts keys and values in turn into a map, and returns it. */
+    public static Object fill(Map<@Nullable Object, @Nullable Object> map, List<@Nullable Object> values) {
         for (int i = 0; i < values.size(); i += 2) {
             map.put(values.get(i), values.get(i + 1));
         }
