@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.config.CacheOwnership;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.ControlCommand;
@@ -29,9 +30,11 @@ final class CacheCreator {
     private final CacheStore store;
     private final DefinitionPoller poller;
     private final boolean isHomeOnly;
+    private final CacheOwnership ownership;
 
     /** @param isHomeOnly whether the cache must not be partitioned, whatever its name */
-    CacheCreator(CacheStore store, DefinitionPoller poller, boolean isHomeOnly) {
+    CacheCreator(CacheStore store, DefinitionPoller poller, boolean isHomeOnly, CacheOwnership ownership) {
+        this.ownership = ownership;
         this.isHomeOnly = isHomeOnly;
         this.store = store;
         this.poller = poller;
@@ -45,13 +48,14 @@ final class CacheCreator {
      */
     CacheInfo create(DefinitionRequest own) {
         DefinitionRequest request = complete(own);
-        String name = request.definition().name();
+        CacheDefinition owned = ownership.mark(request.definition());
+        String name = owned.name();
         for (int i = 0; i < ATTEMPTS; i++) {
             CacheInfo existing;
             try {
-                Outcome outcome = store.execute(new ControlCommand.CreateCache(request.definition()));
+                Outcome outcome = store.execute(new ControlCommand.CreateCache(owned));
                 if (outcome.held()) {
-                    return new CacheInfo(outcome.afterVersion(), request.definition());
+                    return new CacheInfo(outcome.afterVersion(), owned);
                 }
                 existing = store.cache(name);
             } catch (RequestRejectedException e) {
@@ -63,7 +67,7 @@ final class CacheCreator {
             requireUsable(existing);
             DefinitionTranslator.requireSameTypes(existing.definition(), request.definition());
             request.warnOfPartitioning(existing.definition());
-            CacheInfo now = update(existing, request);
+            CacheInfo now = update(ownership.claim(store, existing), request);
             if (now != null) { // otherwise it was destroyed concurrently
                 return recordWriter(now, request.definition());
             }
@@ -91,17 +95,18 @@ final class CacheCreator {
     }
 
     /**
-     * Returns the cache as the store defines it, or null if there is none.
+     * Returns the cache as the store defines it, or null if there is none. Claims it if it has no owner.
      *
      * @throws StoreException if this node cannot use it, or the store does not respond
      */
     @Nullable
     CacheInfo find(String name) {
         CacheInfo existing = store.cache(name);
-        if (existing != null) {
-            requireUsable(existing);
+        if (existing == null) {
+            return null;
         }
-        return existing;
+        requireUsable(existing);
+        return ownership.claim(store, existing);
     }
 
     private DefinitionRequest complete(DefinitionRequest own) {
@@ -110,6 +115,7 @@ final class CacheCreator {
     }
 
     private void requireUsable(CacheInfo existing) {
+        ownership.check(existing.definition());
         if (isHomeOnly) {
             PartitioningResolver.requireOnHomeShard(existing.definition());
         }

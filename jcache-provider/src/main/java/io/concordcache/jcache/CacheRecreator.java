@@ -1,11 +1,14 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.config.CacheOwnership;
+import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.definition.OwnerAttribute;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +69,7 @@ final class CacheRecreator {
 
     /**
      * Handles the store's response that no cache has this id. Returns true if the cache was lost and now exists again, and false if it
-     * was destroyed, or a cache with other types has taken its name.
+     * was destroyed, or a cache with other types or another owner has taken its name.
      */
     boolean recreateIfLost(long lostId) {
         if (canBeLost) {
@@ -105,8 +108,8 @@ final class CacheRecreator {
         }
         Outcome created = store.execute(new ControlCommand.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first
-        if (!created.held() && !hasSameTypes(now, last)) {
-            onGone("was lost in a rollback and replaced by a cache with other types");
+        if (!created.held() && !isSuccessor(now, last)) {
+            onGone("was lost in a rollback and replaced by a cache with other types, or of another application");
             return false;
         }
         rollbacks = store.rollbacks();
@@ -118,13 +121,23 @@ final class CacheRecreator {
         return true;
     }
 
-    private boolean hasSameTypes(long successorId, CacheDefinition own) {
+    private boolean isSuccessor(long successorId, CacheDefinition own) {
         CacheInfo successor = store.cache(name);
-        return successor != null
-                && successor.id() == successorId
-                && Stream.of(DefinitionTranslator.KEY_TYPE, DefinitionTranslator.VALUE_TYPE)
-                        .allMatch(type -> Objects.equals(
-                                successor.definition().attributes().get(type),
-                                own.attributes().get(type)));
+        if (successor == null || successor.id() != successorId || !hasSameTypes(successor, own)) {
+            return false;
+        }
+        try {
+            var _ = CacheOwnership.of(OwnerAttribute.of(own)).claim(store, successor);
+            return true;
+        } catch (ConfigurationException e) {
+            return false;
+        }
+    }
+
+    private static boolean hasSameTypes(CacheInfo successor, CacheDefinition own) {
+        return Stream.of(DefinitionTranslator.KEY_TYPE, DefinitionTranslator.VALUE_TYPE)
+                .allMatch(type -> Objects.equals(
+                        successor.definition().attributes().get(type),
+                        own.attributes().get(type)));
     }
 }

@@ -6,6 +6,7 @@ import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.CacheNames;
+import io.concordcache.raft.config.CacheOwnership;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
@@ -21,6 +22,7 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.OwnerAttribute;
 import java.lang.ref.Cleaner;
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -277,7 +279,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      * for all its users. Defaults and patterns do not replace what others have set for this cache.
      *
      * @throws CacheException if this manager already has a cache of this name open, unless it listed the cache before opening it;
-     *     if the existing cache has different
+     *     if the existing cache belongs to another application or has different
      *     types; or if a factory of the configuration fails, in which case its exception is the cause and nothing was
      *     created
      * @throws UnsupportedOperationException if the configuration requests store-by-reference
@@ -478,7 +480,14 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     private CacheCreator creator(String cacheName) {
-        return new CacheCreator(node().store(), poller(), homeOnly.contains(cacheName));
+        return new CacheCreator(node().store(), poller(), homeOnly.contains(cacheName), ownership(cacheName));
+    }
+
+    /** Returns the rule for who may use a cache. Feature flags are for all applications. */
+    CacheOwnership ownership(String cacheName) {
+        return homeOnly.contains(cacheName)
+                ? CacheOwnership.NONE
+                : CacheOwnership.of(settings.applicationOf(cacheName));
     }
 
     private @Nullable CacheInfo applySettings(String cacheName) {
@@ -516,22 +525,31 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /**
-     * Returns the names of this manager's open and declared caches. As JSR-107 requires, a cache that was closed here is left out.
+     * Returns the names of this manager's open and declared caches, without those of feature flags and locks. As JSR-107 requires, a
+     * cache that was closed here is left out.
      *
-     * <p>Blocks only with the setting {@code caches.NAME.discoverable}. That adds the matching caches that {@link #getCache} can open,
-     * unless they need a loader or writer, or the store does not respond.
+     * <p>Blocks only if the application has a name, or with the setting {@code caches.NAME.discoverable}. That adds the application's
+     * other caches, or the matching ones, that {@link #getCache} can open, unless they need a loader or writer, or the store does not
+     * respond.
      *
      * @see #clusterCacheNames()
      */
     @Override
     public Iterable<String> getCacheNames() {
         Set<String> names = ownNames();
-        if (settings.hasDiscoverableCaches()) {
-            openableNames(() -> store().caches()).stream()
-                    .filter(settings::isDiscoverable)
-                    .forEach(names::add);
+        if (settings.listsUnopenedCaches()) {
+            names.addAll(openableNames(
+                    () -> store().caches().stream().filter(this::isListed).toList()));
         }
+        names.removeIf(name -> homeOnly.contains(name) || CacheOwnership.holdsLocks(name));
         return markDiscovered(names);
+    }
+
+    private boolean isListed(CacheInfo cache) {
+        String name = cache.definition().name();
+        return OwnerAttribute.of(cache.definition()).isEmpty()
+                ? settings.isDiscoverable(name)
+                : ownership(name).admits(cache.definition());
     }
 
     /** Returns the names of the caches that are open in this manager. Does not block. */
@@ -587,7 +605,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return names;
     }
 
-    /** Destroys a cache for all nodes, regardless of which one created it. Does nothing if there is no such cache. */
+    /** Destroys a cache for all nodes, regardless of which one created it. Does nothing if there is no such cache, and fails if it belongs to another application. */
     @Override
     public void destroyCache(String cacheName) {
         checkOpen();
@@ -599,7 +617,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         CacheStore store = node().store();
         CacheInfo info = translatingFailures(cacheName, () -> store.cache(cacheName));
         if (info != null) {
-            var _ = translatingFailures(cacheName, () -> Definitions.destroy(store, info));
+            var _ = translatingFailures(cacheName, () -> {
+                ownership(cacheName).check(info.definition());
+                return Definitions.destroy(store, info);
+            });
         }
     }
 

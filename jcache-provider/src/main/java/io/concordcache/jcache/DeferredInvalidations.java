@@ -269,8 +269,7 @@ public final class DeferredInvalidations {
     }
 
     /** @param routed the open partitioned cache, which needs no lookup on the home shard; otherwise null */
-    private static void clearNow(
-            CacheStore store, String cacheName, @Nullable CacheComponents<?, ?> routed, SlotSet slots) {
+    private void clearNow(CacheStore store, String cacheName, @Nullable CacheComponents<?, ?> routed, SlotSet slots) {
         try {
             if (routed != null
                     && routed.client
@@ -280,7 +279,7 @@ public final class DeferredInvalidations {
                 return;
             }
             CacheInfo info = store.cache(cacheName);
-            if (info != null) {
+            if (info != null && manager.ownership(cacheName).admits(info.definition())) {
                 var _ = store.clearSlots(info.id(), slots);
             }
         } catch (StoreException e) {

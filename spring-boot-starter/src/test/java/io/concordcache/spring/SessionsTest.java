@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConfigurationException;
-import io.concordcache.spring.contract.StarterWarnings;
 import io.concordcache.spring.session.ConcordSession;
 import io.concordcache.spring.session.ConcordSessionRepository;
 import jakarta.servlet.FilterChain;
@@ -183,9 +182,8 @@ class SessionsTest {
     }
 
     @Test
-    void namespacesSeparateApplicationsAndSharingIsReported(@TempDir Path directory) throws Exception {
-        try (Server server = new Server(directory);
-                StarterWarnings log = new StarterWarnings()) {
+    void anotherApplicationMustSeparateOrShareItsSessions(@TempDir Path directory) throws Exception {
+        try (Server server = new Server(directory)) {
             WebApplicationContextRunner client = application.withPropertyValues("concord.servers=" + server.address());
             WebApplicationContextRunner shop = client.withPropertyValues("spring.application.name=shop");
             WebApplicationContextRunner office = client.withPropertyValues("spring.application.name=office");
@@ -202,12 +200,15 @@ class SessionsTest {
                             .extracting(cache -> cache.definition().name())
                             .containsExactly("spring-sessions", "spring-sessions-office");
                 });
-                assertThat(log.messages()).noneMatch(line -> line.contains("share the HTTP sessions"));
-                office.run(sharing -> assertThat(hasSession(sharing, cookie)).isTrue());
-                assertThat(log.messages().stream().filter(line -> line.contains("'office' and 'shop'")))
-                        .singleElement()
-                        .asString()
-                        .contains("share the HTTP sessions in cache 'spring-sessions'", "concord.session.namespace");
+                String sharing = "concord.caches.spring-sessions.application=shop";
+                for (WebApplicationContextRunner other : List.of(office, client)) {
+                    other.run(refused -> assertThat(refused)
+                            .getFailure()
+                            .hasMessageContainingAll(
+                                    "belongs to the application 'shop'", "concord.session.namespace", sharing));
+                }
+                office.withPropertyValues(sharing)
+                        .run(shared -> assertThat(hasSession(shared, cookie)).isTrue());
             });
         }
     }

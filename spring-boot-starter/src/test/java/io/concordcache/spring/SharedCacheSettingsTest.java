@@ -45,6 +45,7 @@ class SharedCacheSettingsTest {
                 .withUserConfiguration(Quotes.Application.class)
                 .withPropertyValues(
                         "spring.application.name=" + application,
+                        "concord.caches.quotes.application=shop",
                         "concord.servers=" + server.address(),
                         "concord.caches[" + layer + "].max-entries=" + maxEntries)
                 .run(context -> context.getBean(Quotes.class).quote("tea"));

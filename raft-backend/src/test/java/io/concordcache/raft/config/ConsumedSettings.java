@@ -50,6 +50,7 @@ public final class ConsumedSettings {
         consumed.add(cache.statistics(), cache.management(), cache.near().entries(), cache.refreshAfter());
         consumed.add(
                 cache.marshaller(), cache.compression(), settings.isDeclared(CACHE), settings.isDiscoverable(CACHE));
+        consumed.add(settings.applicationOf(CACHE));
         if (cache.compression() != Compression.OFF) {
             consumed.add(cache.compressionThreshold());
         }

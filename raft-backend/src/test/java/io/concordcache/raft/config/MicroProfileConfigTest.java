@@ -63,6 +63,15 @@ class MicroProfileConfigTest {
     }
 
     @Test
+    void quarkusNamesTheApplicationUnlessASettingDoes() {
+        ConcordSettings settings =
+                load(Map.of("quarkus.application.name", "office", "concord.caches.names.application", "shop"));
+        assertThat(settings.applicationOf("orders")).isEqualTo("office");
+        assertThat(settings.applicationOf("names")).isEqualTo("shop");
+        assertThat(load(NONE).applicationOf("orders")).isEmpty();
+    }
+
+    @Test
     void aVariableOverridesTheSettingOfANamedCache() {
         ConcordSettings settings = load(
                 LOCAL,

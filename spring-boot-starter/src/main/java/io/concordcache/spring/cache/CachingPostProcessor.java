@@ -115,7 +115,12 @@ public final class CachingPostProcessor
         if (bean instanceof JCacheCacheManager original
                 && original.getCacheManager() instanceof ConcordCacheManager concord) {
             SpringCacheManager manager = new SpringCacheManager(
-                    original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pools);
+                    original,
+                    concord,
+                    beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
+                    transactions,
+                    pools,
+                    () -> resultTypes.cacheNames(name));
             managers.put(name, manager);
             transactions.expectLoads();
             resultTypes.addManager(name, concord);

@@ -70,12 +70,14 @@ final class ReopeningCache extends ForwardingCache<Object, Object> {
     }
 
     /**
-     * Returns the planned configuration if the cache cannot be opened now. Micrometer calls this when it binds a new
+     * Returns the planned configuration if the cache is not open, or cannot be reached now. Micrometer calls this when it binds a new
      * cache, even on an event loop or during an outage.
      */
     @Override
     public <C extends Configuration<Object, Object>> C getConfiguration(Class<C> type) {
-        if (!wasOpened && EventLoops.isCurrent() && type.isInstance(planned())) {
+        if (!wasOpened
+                && (EventLoops.isCurrent() || !CacheSetup.isOpen(getCacheManager(), getName()))
+                && type.isInstance(planned())) {
             return type.cast(planned());
         }
         try {

@@ -9,8 +9,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheResult;
 import org.slf4j.Logger;
@@ -31,8 +33,12 @@ final class ResultTypeRegistry {
 
     /** @param manager a bean name; empty if the annotation has none */
     private record Declaration(String manager, String cache, Type type) {
+        boolean concerns(String name) {
+            return manager.isEmpty() || manager.equals(name);
+        }
+
         void applyTo(String name, ConcordCacheManager concord) {
-            if (manager.isEmpty() || manager.equals(name)) {
+            if (concerns(name)) {
                 concord.declareValueType(cache, type);
                 concord.declareValueType(cache, AnnotationSupport.METHOD_RESULTS);
             }
@@ -50,6 +56,14 @@ final class ResultTypeRegistry {
     synchronized void addManager(String name, ConcordCacheManager manager) {
         managers.put(name, manager);
         declarations.forEach(each -> each.applyTo(name, manager));
+    }
+
+    /** Returns the caches that the methods known so far fill through the manager bean of this name. */
+    synchronized Set<String> cacheNames(String manager) {
+        return declarations.stream()
+                .filter(each -> each.concerns(manager))
+                .map(Declaration::cache)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     void addMethods(Class<?> beanClass, CacheOperationSource source) {

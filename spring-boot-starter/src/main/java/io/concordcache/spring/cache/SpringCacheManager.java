@@ -3,9 +3,11 @@ package io.concordcache.spring.cache;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.transactions.TieredPools;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.cache.CacheException;
 import javax.cache.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +38,23 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
     private final Map<String, SpringCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<SpringCache>> listeners = new CopyOnWriteArrayList<>();
 
-    /** Takes the place of a manager that is not initialized yet. */
+    private final Supplier<Set<String>> annotated;
+
+    /** Actuator gets each listed cache at startup. Opening it then would fail a later {@code createCache} of the application. */
+    private final Set<String> openedAtFirstUse = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Takes the place of a manager that is not initialized yet.
+     *
+     * @param annotated the names of the caches that annotated methods fill
+     */
     SpringCacheManager(
             JCacheCacheManager original,
             ConcordCacheManager manager,
             @Nullable CacheSetup setup,
             TransactionTracker transactions,
-            TieredPools pools) {
+            TieredPools pools,
+            Supplier<Set<String>> annotated) {
         super(manager);
         setAllowNullValues(original.isAllowNullValues());
         setTransactionAware(original.isTransactionAware());
@@ -49,6 +62,7 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
         this.setup = setup;
         this.transactions = transactions;
         this.pools = pools;
+        this.annotated = annotated;
         this.createsAnyCache = setup != null && setup.createsAnyCache(original);
     }
 
@@ -64,6 +78,21 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
         Set<String> names = new LinkedHashSet<>(setup == null ? List.of() : setup.names());
         names.addAll(manager.openCacheNames());
         return names.stream().<Cache>map(this::cache).toList();
+    }
+
+    /** Includes the application's caches that only other instances have used. May block. */
+    @Override
+    public Collection<String> getCacheNames() {
+        Collection<String> known = super.getCacheNames();
+        Set<String> names = new LinkedHashSet<>(known);
+        names.removeAll(manager.openCacheNames()); // the manager lists them, unless they are Concord's own
+        manager.getCacheNames().forEach(names::add);
+        if (createsAnyCache) {
+            names.addAll(annotated.get());
+        }
+        names.removeIf(CacheDefinition::isReserved);
+        names.stream().filter(name -> !known.contains(name)).forEach(openedAtFirstUse::add);
+        return Collections.unmodifiableSet(names);
     }
 
     @Override
@@ -117,7 +146,7 @@ final class SpringCacheManager extends JCacheCacheManager implements Guard {
             setup.checkName(name);
         }
         listeners.forEach(listener -> listener.accept(made));
-        if (!EventLoops.isCurrent()) {
+        if (!EventLoops.isCurrent() && !openedAtFirstUse.contains(name)) {
             try {
                 jcache.run(opened -> {}); // so that the JCache manager has it too
             } catch (CacheException e) {

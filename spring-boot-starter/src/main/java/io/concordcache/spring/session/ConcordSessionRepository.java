@@ -73,7 +73,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
                 events);
         this.indexes = new SessionIndexes(entries);
         this.writer = new SessionWriter(entries, indexes);
-        this.monitor = new SessionCacheMonitor(entries, new ApplicationRegistry(entries, settings), checks);
+        this.monitor = new SessionCacheMonitor(entries, checks);
         this.context = new ConcordSession.Context(
                 bytes,
                 UuidSessionIdGenerator.getInstance(),

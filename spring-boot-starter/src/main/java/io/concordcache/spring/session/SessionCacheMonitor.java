@@ -23,14 +23,12 @@ final class SessionCacheMonitor implements AutoCloseable {
     private static final long CHECK_MILLIS = 5_000;
 
     private final SessionEntries entries;
-    private final ApplicationRegistry applications;
     private final Semaphore requests;
     private volatile boolean isClosed;
 
     /** @param requests each permit triggers an immediate check */
-    SessionCacheMonitor(SessionEntries entries, ApplicationRegistry applications, Semaphore requests) {
+    SessionCacheMonitor(SessionEntries entries, Semaphore requests) {
         this.entries = entries;
-        this.applications = applications;
         this.requests = requests;
     }
 
@@ -38,6 +36,7 @@ final class SessionCacheMonitor implements AutoCloseable {
      * Opens the cache now, or in the background if the store is unavailable or full.
      *
      * @throws RequestRejectedException if the application may not use or create the cache
+     * @throws io.concordcache.raft.config.ConfigurationException if the cache belongs to another application
      */
     void start() {
         CacheStore store = entries.store();
@@ -51,11 +50,7 @@ final class SessionCacheMonitor implements AutoCloseable {
     private long check() {
         try {
             long cacheId = entries.store().outage() == null ? entries.refresh() : 0;
-            if (cacheId == 0) {
-                return RETRY_MILLIS;
-            }
-            applications.register(cacheId);
-            return CHECK_MILLIS;
+            return cacheId == 0 ? RETRY_MILLIS : CHECK_MILLIS;
         } catch (StoreUnavailableException | OutcomeUnknownException e) {
             LOG.debug("The session cache is unavailable: {}", e.getMessage());
             return RETRY_MILLIS;

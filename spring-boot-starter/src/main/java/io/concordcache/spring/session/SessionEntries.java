@@ -1,5 +1,6 @@
 package io.concordcache.spring.session;
 
+import io.concordcache.raft.config.CacheOwnership;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.Bytes;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * eviction would log a user out. Thread-safe.
  *
  * <p>A cache that was destroyed or lost is treated as empty. Only a new session recreates it, so that a backup can be
- * restored first.
+ * restored first. The cache of another application is refused with a {@link io.concordcache.raft.config.ConfigurationException}.
  */
 final class SessionEntries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionEntries.class);
@@ -65,6 +66,7 @@ final class SessionEntries implements AutoCloseable {
 
     private final Supplier<CacheStore> opener;
     private final SessionSettings settings;
+    private final CacheOwnership ownership;
     private final ChangeListener listener;
 
     private final StoreCacheHandle<Opened> handle = new StoreCacheHandle<>();
@@ -75,6 +77,7 @@ final class SessionEntries implements AutoCloseable {
     SessionEntries(Supplier<CacheStore> opener, SessionSettings settings, ChangeListener listener) {
         this.opener = opener;
         this.settings = settings;
+        this.ownership = CacheOwnership.of(settings.application());
         this.listener = listener;
     }
 
@@ -103,10 +106,10 @@ final class SessionEntries implements AutoCloseable {
     private @Nullable Opened lookUp() {
         Opened before = handle.current();
         CacheInfo cache = store().cache(settings.cache());
-        long id = cache == null ? 0 : cache.id();
-        if (id == (before == null ? 0 : before.cacheId)) {
+        if ((cache == null ? 0 : cache.id()) == (before == null ? 0 : before.cacheId)) {
             return before;
         }
+        long id = cache == null ? 0 : ownership.claim(store(), cache).id();
         List<CacheInfo> caches = store().caches();
         return handle.tryReopen(store().operationTimeout(), now -> {
             if (now != null && !now.equals(before)) {
@@ -140,7 +143,8 @@ final class SessionEntries implements AutoCloseable {
         if (now != null) {
             return now;
         }
-        var _ = store().execute(new ControlCommand.CreateCache(CacheDefinition.named(settings.cache())));
+        var _ = store().execute(
+                        new ControlCommand.CreateCache(ownership.mark(CacheDefinition.named(settings.cache()))));
         return lookUp();
     }
 

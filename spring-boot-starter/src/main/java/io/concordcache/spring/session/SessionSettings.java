@@ -12,7 +12,7 @@ import org.springframework.core.env.PropertyResolver;
  * Where an application keeps its sessions.
  *
  * @param cache the name of the session cache
- * @param application the name by which other users of that cache know this application
+ * @param application the name under which this application uses that cache; empty if it has none
  * @param near the bounds of a client's near cache; null for none
  */
 record SessionSettings(
@@ -29,12 +29,12 @@ record SessionSettings(
      */
     static SessionSettings of(PropertyResolver properties, @Nullable ConcordSettings settings) {
         String cache = cacheName(properties.getProperty(NAMESPACE));
-        String application = properties.getProperty("spring.application.name", "");
+        String name = properties.getProperty("spring.application.name", "").strip();
         CacheSettings.Near near =
                 settings == null ? null : settings.cacheSettings(cache).near();
         return new SessionSettings(
                 cache,
-                application.isBlank() ? "(unnamed)" : application.strip(),
+                settings == null ? name : settings.withApplication(name).applicationOf(cache),
                 near != null && near.on() ? new NearBounds(near.maxEntries(), near.maxStaleness()) : null);
     }
 

@@ -150,10 +150,7 @@ sealed interface SessionValue {
         }
     }
 
-    /**
-     * The ids of the sessions with one index value, some of which may have expired; or the list of
-     * {@link ApplicationRegistry}.
-     */
+    /** The ids of the sessions with one index value, some of which may have expired. */
     record Ids(Set<String> all) implements SessionValue {
         @Override
         public Bytes toBytes() {

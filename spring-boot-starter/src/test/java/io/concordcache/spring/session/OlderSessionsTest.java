@@ -7,6 +7,7 @@ import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.store.definition.OwnerAttribute;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +101,7 @@ class OlderSessionsTest {
     }
 
     @Test
-    void aNamespaceKeepsItsSessionsAndApplications() throws URISyntaxException {
+    void theFirstApplicationClaimsANamespaceWithItsSessions() throws URISyntaxException {
         store.execute(new ControlCommand.DestroyCache(
                 store.cache(SessionSettings.DEFAULT_CACHE).id()));
         restore("/older/sessions-e16e0ba6.backup");
@@ -110,15 +111,12 @@ class OlderSessionsTest {
         SessionSettings office = SessionSettings.of(environment, null);
         AttributeCodec codec = new AttributeCodec(FilterMode.DEFAULT, List.of(), loader);
         try (ConcordSessionRepository shared =
-                        new ConcordSessionRepository(() -> store, codec, office, loader, event -> {});
-                SessionEntries entries = new SessionEntries(() -> store, office, change -> {})) {
+                new ConcordSessionRepository(() -> store, codec, office, loader, event -> {})) {
             assertThat(shared.findByPrincipalName("anna").values())
                     .map(session -> session.<Integer>getAttribute("visits"))
                     .containsExactly(3);
-            new ApplicationRegistry(entries, office).register(entries.refresh());
-            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY)))
-                    .map(element -> element.split(" ")[1])
-                    .containsExactlyInAnyOrder("shop", "office");
+            assertThat(OwnerAttribute.of(store.cache(office.cache()).definition()))
+                    .isEqualTo("office");
         }
     }
 

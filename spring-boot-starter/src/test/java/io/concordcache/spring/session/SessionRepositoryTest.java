@@ -1,7 +1,9 @@
 package io.concordcache.spring.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
@@ -122,20 +124,17 @@ class SessionRepositoryTest extends SessionRepositoryContract {
     }
 
     @Test
-    void anApplicationThatNoLongerRunsIsForgottenAfterADay() {
+    void aCacheThatAnotherApplicationHasRecreatedIsRefused() {
         SessionSettings office = new SessionSettings(SessionSettings.DEFAULT_CACHE, "back office", null);
-        repository.close();
+        repository.save(repository.createSession());
+        store.execute(
+                new ControlCommand.DestroyCache(store.cache(office.cache()).id()));
         try (SessionEntries entries = new SessionEntries(() -> store, office, change -> {})) {
-            ApplicationRegistry registry = new ApplicationRegistry(entries, office);
-            registry.register(entries.refresh());
-            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY))).hasSize(2);
-            assertThat(repository.findById(ApplicationRegistry.KEY)).isNull();
-            clock.addAndGet(Duration.ofHours(25).toMillis());
-            registry.register(entries.refresh());
-            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY)))
-                    .singleElement()
-                    .asString()
-                    .endsWith(" back office");
+            entries.refresh();
+            assertThatThrownBy(() -> repository.findById("any"))
+                    .hasMessageContaining("belongs to the application 'back office'");
+            assertThatThrownBy(() -> repository.save(repository.createSession()))
+                    .hasMessageContaining("belongs to");
         }
     }
 }

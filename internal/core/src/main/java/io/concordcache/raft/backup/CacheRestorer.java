@@ -16,6 +16,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.definition.CacheProperty;
 import io.concordcache.raft.store.definition.Definitions;
+import io.concordcache.raft.store.definition.OwnerAttribute;
 import io.concordcache.raft.store.definition.ResultFloorChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,12 +151,14 @@ final class CacheRestorer extends BackupVisitor {
             if (isEmbedded && found != null && found.definition().isPartitioned()) {
                 throw RequestRejectedException.partitioned(name);
             }
-            if (found == null
-                    || !CacheProperty.attributesWithoutOrigins(Amendment.plain(found.definition()))
-                            .equals(CacheProperty.attributesWithoutOrigins(wanted))) {
+            if (found == null || !isCompatible(Amendment.plain(found.definition()), wanted)) {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
-                var _ = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
+                var _ = Definitions.change(
+                        store,
+                        name,
+                        now -> OwnerAttribute.withDefault(wanted, OwnerAttribute.of(now)),
+                        () -> Definitions.self(store, "restore"));
                 suspendResults(name);
                 return found.id();
             }
@@ -198,6 +201,13 @@ final class CacheRestorer extends BackupVisitor {
             setFloor(unsealed, new ResultFloor(newestVersion, store.recoveries()));
             unsealed = null;
         }
+    }
+
+    /** A backup or a cache without an owner fits one with any owner. */
+    private static boolean isCompatible(CacheDefinition found, CacheDefinition wanted) {
+        return CacheProperty.attributesWithoutOrigins(OwnerAttribute.withDefault(found, OwnerAttribute.of(wanted)))
+                .equals(CacheProperty.attributesWithoutOrigins(
+                        OwnerAttribute.withDefault(wanted, OwnerAttribute.of(found))));
     }
 
     /** Pipelines destroy and create; waiting in between would let applications create the cache first. */

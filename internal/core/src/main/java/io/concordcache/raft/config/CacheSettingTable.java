@@ -51,6 +51,16 @@ final class CacheSettingTable {
                             + " ignore a value from `caches.default` or from a pattern.")
             .onlyFor(Set.of(NodeRole.SERVER, NodeRole.CLIENT));
 
+    static final Setting<String> APPLICATION = Setting.of(
+                    "application",
+                    SettingType.text("name", "the name of an application"),
+                    null,
+                    "The application that the cache belongs to. Concord records the first name with the cache, and"
+                            + " refuses the cache to nodes that give another name or none. To share a cache, give the"
+                            + " name of its application here. If this is not set, the name is `spring.application.name`"
+                            + " or `quarkus.application.name`. Other programs name themselves under `caches.default`.")
+            .onlyFor(APPLICATIONS);
+
     static final Setting<Boolean> DECLARED = Setting.of(
                     "declared",
                     SettingType.bool(),
@@ -65,9 +75,10 @@ final class CacheSettingTable {
                     "discoverable",
                     SettingType.bool(),
                     false,
-                    "Whether `getCacheNames` lists the cache even if only other nodes have opened it. `getCacheNames`"
-                            + " then becomes a blocking call. Take care with `caches.default`: a loop that clears all"
-                            + " listed caches would also clear the caches of other applications.")
+                    "Whether `getCacheNames` lists a cache that only other nodes have opened, although it belongs to no"
+                            + " application. `getCacheNames` then becomes a blocking call. Take care with"
+                            + " `caches.default`: a loop that clears all listed caches would also clear those of other"
+                            + " applications without a name.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Duration> REFRESH_AFTER = Setting.of(

@@ -85,22 +85,35 @@ public record ConcordSettings(
         return isEnabled(CacheSettingTable.DECLARED, matchingLayers(cacheName));
     }
 
-    /** Returns whether a cache manager lists this cache without having opened it. */
+    /** Returns the name under which this node uses a cache; empty if it has none. */
+    public String applicationOf(String cacheName) {
+        return firstSet(CacheSettingTable.APPLICATION, matchingLayers(cacheName))
+                .orElse(application)
+                .strip();
+    }
+
+    /** Returns whether a cache manager lists this cache without having opened it, although it belongs to no application. */
     public boolean isDiscoverable(String cacheName) {
         return isEnabled(CacheSettingTable.DISCOVERABLE, matchingLayers(cacheName));
     }
 
-    /** Returns whether any name or pattern is {@code discoverable}. */
-    public boolean hasDiscoverableCaches() {
-        return caches.stream().anyMatch(layer -> isEnabled(CacheSettingTable.DISCOVERABLE, Stream.of(layer)));
+    /** Returns whether a cache manager may list any cache that only other nodes have opened. */
+    public boolean listsUnopenedCaches() {
+        return !application.isBlank()
+                || firstSet(CacheSettingTable.APPLICATION, caches.stream()).isPresent()
+                || caches.stream().anyMatch(layer -> isEnabled(CacheSettingTable.DISCOVERABLE, Stream.of(layer)));
+    }
+
+    private boolean isEnabled(Setting<Boolean> setting, Stream<CacheSettingsLayer> layers) {
+        return firstSet(setting, layers).filter(Boolean::parseBoolean).isPresent();
     }
 
     /** Returns the value in the first layer that sets it. */
-    private boolean isEnabled(Setting<Boolean> setting, Stream<CacheSettingsLayer> layers) {
+    private Optional<String> firstSet(Setting<?> setting, Stream<CacheSettingsLayer> layers) {
         return layers.map(layer -> SettingTable.cacheKey(layer.pattern(), setting))
-                .flatMap(key -> effective.stream().filter(each -> each.key().equals(key)))
-                .limit(1)
-                .anyMatch(each -> Boolean.parseBoolean(each.shown()));
+                .flatMap(key -> configured().filter(each -> each.key().equals(key)))
+                .map(EffectiveSetting::shown)
+                .findFirst();
     }
 
     /**

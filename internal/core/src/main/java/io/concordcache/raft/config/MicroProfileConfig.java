@@ -78,6 +78,16 @@ public final class MicroProfileConfig {
         return properties;
     }
 
+    /** Returns the name of a Quarkus application; empty for any other, because MicroProfile defines no such property. */
+    static String applicationName(ClassLoader application) {
+        if (isSpring(application) || !isAvailable()) {
+            return "";
+        }
+        Config config = ConfigProviderResolver.instance().getConfig(application);
+        String name = config.getConfigValue("quarkus.application.name").getValue();
+        return name == null || name.equals("<<unset>>") ? "" : name;
+    }
+
     static boolean isSpring(ClassLoader application) {
         return application.getResource(SPRING_STARTER) != null;
     }

@@ -77,6 +77,7 @@ final class SettingTable {
             CacheSettingTable.MAX_BYTES,
             CacheSettingTable.TIME_TO_LIVE,
             CacheSettingTable.PARTITIONED,
+            CacheSettingTable.APPLICATION,
             CacheSettingTable.DECLARED,
             CacheSettingTable.DISCOVERABLE,
             CacheSettingTable.REFRESH_AFTER,

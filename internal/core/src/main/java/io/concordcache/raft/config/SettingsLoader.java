@@ -62,6 +62,9 @@ public final class SettingsLoader {
     /** Null if it is not a source. */
     private final @Nullable Map<String, MicroProfileConfig.Property> microProfile;
 
+    /** The name that the framework gives the application; empty if there is none. */
+    private final String applicationName;
+
     /**
      * Reads the two given maps in place of the process's own.
      *
@@ -74,14 +77,16 @@ public final class SettingsLoader {
 
     /** Reads the configuration file from the given file system. */
     SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties, FileSystem fileSystem) {
-        this(environment, systemProperties, fileSystem, null);
+        this(environment, systemProperties, fileSystem, null, "");
     }
 
     private SettingsLoader(
             Map<String, String> environment,
             Map<String, String> systemProperties,
             FileSystem fileSystem,
-            @Nullable Map<String, MicroProfileConfig.Property> microProfile) {
+            @Nullable Map<String, MicroProfileConfig.Property> microProfile,
+            String applicationName) {
+        this.applicationName = applicationName;
         this.microProfile = microProfile;
         this.fileSystem = fileSystem;
         this.environment = Map.copyOf(environment);
@@ -136,7 +141,8 @@ public final class SettingsLoader {
                         settings.put(key, property);
                     }
                 });
-        return new SettingsLoader(variables, system, fileSystem, settings);
+        return new SettingsLoader(
+                variables, system, fileSystem, settings, MicroProfileConfig.applicationName(application));
     }
 
     /**
@@ -181,7 +187,7 @@ public final class SettingsLoader {
         expandPaths(byKey);
         ConcordSettings settings = new SettingsAssembler(byKey).settings();
         new IgnoredSettings(NodeRole.ofApplication(settings.node()), byKey).warn();
-        return settings;
+        return settings.withApplication(applicationName);
     }
 
     /**

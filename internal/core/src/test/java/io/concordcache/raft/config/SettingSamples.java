@@ -95,6 +95,7 @@ final class SettingSamples {
         add("max-bytes", "2KB");
         add("time-to-live", "1h");
         add("refresh-after", "1m");
+        add("application", "shop");
         add("declared", "true");
         add("discoverable", "true");
         add("partitioned", "true");

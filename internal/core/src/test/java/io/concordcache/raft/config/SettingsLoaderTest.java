@@ -205,6 +205,7 @@ class SettingsLoaderTest extends LoaderFixture {
         values.putAll(Map.of("feature-level", "4", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
         values.put("read-lease-keep-alive", "16s");
+        values.put("caches.default.application", "shop");
         values.put("caches.default.declared", "true");
         values.put("caches.default.discoverable", "true");
         values.put("caches.default.partitioned", "true");
@@ -400,7 +401,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(67);
+                .hasSize(68);
     }
 
     @Test

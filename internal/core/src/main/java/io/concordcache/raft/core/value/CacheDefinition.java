@@ -67,12 +67,17 @@ public record CacheDefinition(
      * reloaded.
      */
     public static boolean isReserved(String name) {
-        return name.equals(FLAGS) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
+        return isFlags(name) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
     }
 
     /** Returns false if annotated methods cannot use a cache of this name. */
     public static boolean mayHoldResults(String name) {
         return !isRegion(name) && !isReserved(name);
+    }
+
+    /** Returns whether the name is that of the default flag cache. */
+    public static boolean isFlags(String name) {
+        return name.equals(FLAGS);
     }
 
     /** Returns the name of the cache that holds a Hibernate region. */
