@@ -161,8 +161,9 @@ public final class EntryCodec<K, V> {
      *
      * @param stored the encoding for a new entry
      * @param all all encodings, the canonical one first
+     * @param checkedOnHit those that a repeated hit must find absent; the resolver itself notices a new entry with ignored fields
      */
-    record KeyForms(Bytes stored, List<Bytes> all) {}
+    record KeyForms(Bytes stored, List<Bytes> all, List<Bytes> checkedOnHit) {}
 
     /** Returns whether keys with equal fingerprints have the same {@link #forms}. */
     boolean hasCanonicalKeys() {
@@ -177,11 +178,10 @@ public final class EntryCodec<K, V> {
             Objects.requireNonNull(names).watchForUnreducedNames();
         }
         Bytes stored = Bytes.wrap(all.stored());
-        return new KeyForms(
-                stored,
-                hasOneForm(all)
-                        ? List.of(stored)
-                        : all.all().stream().map(Bytes::wrap).toList());
+        List<Bytes> derived = hasOneForm(all)
+                ? List.of(stored)
+                : all.all().stream().map(Bytes::wrap).toList();
+        return new KeyForms(stored, derived, all.isReduced() ? List.of(stored) : derived);
     }
 
     private KeyMarshaller.Encodings encodings(Object key) {
@@ -208,11 +208,11 @@ public final class EntryCodec<K, V> {
     /** See {@link LegacyKeyResolver#knownNames}. */
     @Nullable
     List<Bytes> knownNames(KeyForms forms) {
-        return Objects.requireNonNull(names).knownNames(forms.all);
+        return Objects.requireNonNull(names).knownNames(forms.checkedOnHit);
     }
 
     /** Returns whether an entry may be stored under an encoding that cannot be derived from its key. */
-    boolean hasSeenLegacyNames() {
+    private boolean hasSeenLegacyNames() {
         return names != null && names.hasSeenLegacyNames();
     }
 

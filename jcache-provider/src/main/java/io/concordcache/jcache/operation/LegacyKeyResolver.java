@@ -178,8 +178,7 @@ public final class LegacyKeyResolver {
 
     /** Returns whether any non-canonical name has been seen. */
     boolean hasSeenLegacyNames() {
-        created.catchUp();
-        return anyMet || (subscription != null && scannedGaps != gaps.get());
+        return anyMet;
     }
 
     private List<Bytes> legacyNames(Bytes name) {

@@ -84,7 +84,7 @@ public final class ReadPath<K, V> {
     public @Nullable V find(K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
         Object id = near == null ? null : near.idOf(key);
         NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
-        if (near != null && slot != null && (hasOneName(slot) || areOtherNamesAbsent(slot, level))) {
+        if (near != null && slot != null && areOtherNamesAbsent(slot, level)) {
             V value = slot.fits(expectedBy(hits)) ? current(near, slot, level) : null;
             if (value != null && accepts(hits, slot.key(), slot.version())) {
                 notifyHit(hits, key, slot.key(), slot.version());
@@ -166,7 +166,11 @@ public final class ReadPath<K, V> {
 
     private boolean hasOneName(NearCache.Slot<V> slot) {
         EntryCodec.KeyForms forms = slot.forms();
-        return forms == null || (forms.all().size() == 1 && !codec.hasSeenLegacyNames());
+        if (forms == null) {
+            return true;
+        }
+        List<Bytes> names = codec.knownNames(forms);
+        return names != null && names.size() == 1;
     }
 
     /**
@@ -175,10 +179,16 @@ public final class ReadPath<K, V> {
      */
     private boolean areOtherNamesAbsent(NearCache.Slot<V> slot, @Nullable ReadLevel level) {
         EntryCodec.KeyForms forms = slot.forms();
-        if (forms == null || codec.hasSeenLegacyNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
+        if (forms == null) {
+            return true;
+        }
+        List<Bytes> names = codec.knownNames(forms);
+        if (names != null && names.size() == 1) {
+            return true;
+        } else if (names == null || client.revision(slot.key()) == EntryReader.NO_REVISION) {
             return false;
         }
-        for (Bytes name : forms.all()) {
+        for (Bytes name : names) {
             if (!name.equals(slot.key()) && client.get(name, level) != null) {
                 return false;
             }

@@ -4,11 +4,14 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Provides values that differ from that of a field, so that a probe can tell whether {@code equals} looks at the field. */
@@ -31,6 +34,13 @@ final class OtherValues {
             return others;
         } else if (value == null) {
             others.add(known);
+        } else if (mayLoadWhenUsed(value)) {
+            Object other = Stream.<Object>of(List.of("0"), Set.of("0"), Map.of("0", "0"))
+                    .filter(declared::isInstance)
+                    .findFirst()
+                    .orElse(null);
+            Object usable = other == null ? blank(value.getClass()) : other;
+            return usable == null ? List.of() : List.of(usable);
         }
         for (Object other : candidates(known)) {
             if (others.size() < MAX_VALUES
@@ -44,6 +54,12 @@ final class OtherValues {
             others.add(blank);
         }
         return others;
+    }
+
+    private static boolean mayLoadWhenUsed(Object value) {
+        return HibernateObjects.isLazy(value)
+                || ((value instanceof Collection || value instanceof Map)
+                        && !JdkClassAllowList.isJdk(value.getClass()));
     }
 
     static boolean areEqual(@Nullable Object one, @Nullable Object other) {
@@ -83,7 +99,7 @@ final class OtherValues {
     }
 
     private static List<Object> otherCandidates(Object value) {
-        Elements elements = HibernateObjects.isLazy(value) ? null : Elements.of(value);
+        Elements elements = mayLoadWhenUsed(value) ? null : Elements.of(value);
         return elements == null
                 ? Variants.neighbors(value)
                 : List.of(

@@ -176,8 +176,8 @@ public final class KeyMarshaller implements Marshaller {
         try {
             written = MarshalInternals.marshal(standard, key, verifier);
         } catch (MarshalException e) {
-            Encodings reduced =
-                    isForApplication && !comparesUrl(key) ? reduce(key) : null; // the failing part may be ignored
+            // The failing part may be ignored.
+            Encodings reduced = isForApplication && !comparesUrl(key) ? reduce(key) : null;
             if (reduced == null) {
                 throw e;
             }
@@ -188,12 +188,12 @@ public final class KeyMarshaller implements Marshaller {
             return verified(key, written, verifier);
         }
         List<byte[]> all = new ArrayList<>(reduced.all);
-        addNew(all, canonicalStream(written));
+        addNew(all, isOrdered(reduced.stored) ? null : canonicalStream(written));
         return new Encodings(reduced.stored, all, false, true);
     }
 
     private boolean mayReduce(Object key, KeyVerifier written) {
-        return isForApplication && written.holdsBeans() && !(written.holdsUrl() && comparesUrl(key));
+        return isForApplication && written.holdsOwnEquals() && !(written.holdsUrl() && comparesUrl(key));
     }
 
     /** Probing such a key would query DNS. */
@@ -214,7 +214,8 @@ public final class KeyMarshaller implements Marshaller {
                 KeyVerifier verifier = new KeyVerifier(standard);
                 Encodings names = verified(reduced, MarshalInternals.marshal(standard, reduced, verifier), verifier);
                 byte[] canonical = names.all.getFirst();
-                if (KeyComparison.findLossExceptOrder(reduced, standard.unmarshal(canonical), false) == null) {
+                if (!verifier.holdsHooks()
+                        || KeyComparison.findLossExceptOrder(reduced, standard.unmarshal(canonical), false) == null) {
                     return new Encodings(canonical, List.of(canonical), false, true);
                 }
             } catch (MarshalException e) {

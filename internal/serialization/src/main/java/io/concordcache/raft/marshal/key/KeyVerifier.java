@@ -112,9 +112,19 @@ final class KeyVerifier implements Consumer<Object> {
         return holdsUrl;
     }
 
-    /** Returns whether a part belongs to the application or a library. */
-    boolean holdsBeans() {
-        return !parts.isEmpty();
+    /** Returns whether a part may have a hand-written {@code equals}. */
+    boolean holdsOwnEquals() {
+        for (Object part : parts) {
+            if (!RecordEquality.isGenerated(part.getClass())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a part runs its own code when it is serialized or deserialized. */
+    boolean holdsHooks() {
+        return parts.stream().anyMatch(part -> FieldLayout.of(part.getClass()).hasHooks());
     }
 
     /** After {@link #verify} has failed: returns whether an encoding that keeps the order of sets and maps identifies the key. */

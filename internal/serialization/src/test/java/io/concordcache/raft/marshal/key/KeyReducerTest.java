@@ -12,6 +12,7 @@ import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -335,6 +336,24 @@ class KeyReducerTest {
             assertThat(HexFormat.of().formatHex(encodings.stored()))
                     .isEqualTo(HexFormat.of().formatHex(ALL_FIELDS.marshal(new Holder(part))));
         }
+    }
+
+    /** Like the lazy collection of a detached entity. */
+    static final class Unloaded extends AbstractList<Object> implements Serializable {
+        @Override
+        public Object get(int index) {
+            throw new AssertionError("loaded");
+        }
+
+        @Override
+        public int size() {
+            throw new AssertionError("loaded");
+        }
+    }
+
+    @Test
+    void anIgnoredCollectionIsNotLoaded() {
+        assertThat(KEYS.marshal(new ById(1, new Unloaded()))).isEqualTo(KEYS.marshal(new ById(1, null)));
     }
 
     @Test
