@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param replicaLag how far a read replica can be behind. If too short, stale rows are cached. If too long, a changed row is read from the
  *     replica for that long. 0 to 1 d, default 1 m
  * @param rowLevelSecurity whether a table with row-level security is read from the database, unless there is a tenant resolver
- * @param hiddenTriggers whether a table is taken to have triggers if MySQL does not show them to the application
+ * @param hiddenTriggers whether triggers that the database hides, and functions of which it shows only the names, are taken to write anything
  */
 public record DatabaseSettings(
         Handling isolation, Duration replicaLag, Handling rowLevelSecurity, Handling hiddenTriggers) {

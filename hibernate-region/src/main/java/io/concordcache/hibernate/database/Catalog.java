@@ -36,6 +36,11 @@ interface Catalog {
     /** Returns the foreign keys of a table, mapped or not. */
     List<Link> foreignKeys(TableName table) throws SQLException;
 
+    /** Returns the columns, by table, that a table may refer to if the database hides its foreign keys. Returns none if it shows them. */
+    default Map<String, Set<String>> possibleParents(TableName table) throws SQLException {
+        return Map.of();
+    }
+
     /**
      * Reads what writes and calls cause, and what views and functions read.
      *

@@ -50,10 +50,11 @@ public enum FingerprintReader {
                           concat_ws(',', k.oid, convalidated)
                         from pg_catalog.pg_constraint k join c on c.oid = conrelid where contype = 'f'
                       union all select '*' || name, concat_ws(',', tgname, tgfoid, tgtype, tgenabled, tgattr, tgargs, tgqual)
-                        from pg_catalog.pg_trigger join c on c.oid = tgrelid where not tgisinternal
+                        from pg_catalog.pg_trigger join c on c.oid = tgrelid where not tgisinternal or tgenabled <> 'O'
                       union all select '*' || name, concat_ws(',', r.oid, r.xmin) from pg_catalog.pg_rewrite r join c on c.oid = ev_class
                       union all select '*', concat_ws(',', objid, refobjid) from pg_catalog.pg_depend
-                        where classid in ('pg_catalog.pg_constraint'::regclass, 'pg_catalog.pg_attrdef'::regclass)
+                        where classid in ('pg_catalog.pg_constraint'::regclass, 'pg_catalog.pg_attrdef'::regclass, 'pg_catalog.pg_policy'::regclass,
+                            'pg_catalog.pg_cast'::regclass, 'pg_catalog.pg_operator'::regclass, 'pg_catalog.pg_type'::regclass)
                           and refclassid in ('pg_catalog.pg_proc'::regclass, 'pg_catalog.pg_operator'::regclass)
                       union all select '*', concat_ws(',', oid, proname, provolatile, prosecdef, proconfig,
                           case when prosrc = '' then xmin::text else prosrc end)

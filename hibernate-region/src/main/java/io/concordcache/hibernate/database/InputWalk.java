@@ -233,14 +233,6 @@ final class InputWalk {
     /** The application may overload a built-in name, so both count. */
     private void followCall(Call call, Step step) {
         Name name = call.function();
-        if (call.isOperator()) {
-            database.catalog.functions().forEach((operator, found) -> {
-                if (name.name().contains(operator)) {
-                    followBodies(operator, found, step);
-                }
-            });
-            return;
-        }
         Set<ReadCatalog.Function> found = database.catalog.functions().getOrDefault(name.name(), Set.of());
         if (call.isImplied()) {
             followBodies(name.name(), found, step);

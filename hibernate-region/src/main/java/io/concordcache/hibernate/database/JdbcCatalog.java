@@ -34,10 +34,20 @@ final class JdbcCatalog implements Catalog {
                     + " having not bool_or(has_schema_privilege(relnamespace, 'usage'))"
                     + " or bool_or(has_schema_privilege(relnamespace, 'usage') and (not has_table_privilege(oid, 'select') or relrowsecurity))";
 
+    /** By product. Each selects the schema and the name of the foreign keys that may not hold for all rows. */
+    private static final Map<String, String> UNENFORCED = Map.of(
+            "H2",
+            "select CONSTRAINT_SCHEMA, CONSTRAINT_NAME from INFORMATION_SCHEMA.TABLE_CONSTRAINTS where ENFORCED = 'NO'",
+            "Oracle",
+            "select owner, constraint_name from all_constraints where constraint_type = 'R' and (status <> 'ENABLED' or validated <> 'VALIDATED')",
+            "Microsoft SQL Server",
+            "select schema_name(schema_id), name from sys.foreign_keys where is_disabled = 1 or is_not_trusted = 1");
+
     private final Connection connection;
     private final DatabaseMetaData database;
     private final DatabaseSettings.Handling hiddenTriggers;
     private final Map<@Nullable String, Set<String>> namesByCatalog = new HashMap<>();
+    private @Nullable Set<String> unenforced;
 
     JdbcCatalog(Connection connection) throws SQLException {
         this(connection, DatabaseSettings.Handling.RESPECT);
@@ -147,6 +157,7 @@ final class JdbcCatalog implements Catalog {
     public List<Link> foreignKeys(TableName table) throws SQLException {
         List<Link> links = new ArrayList<>();
         boolean isEnforced = !database.getDatabaseProductName().equals("SQLite"); // each connection decides that
+        Set<String> exceptions = unenforced();
         try (ResultSet keys = database.getImportedKeys(table.catalog(), table.schema(), table.name())) {
             while (keys.next()) {
                 TableName parent = new TableName(
@@ -161,10 +172,28 @@ final class JdbcCatalog implements Catalog {
                         key,
                         keys.getString("FKCOLUMN_NAME"),
                         keys.getString("PKCOLUMN_NAME"),
-                        isEnforced ? String.valueOf(keys.getString("FKTABLE_SCHEM")) : null));
+                        isEnforced && !exceptions.contains(key.name())
+                                ? String.valueOf(keys.getString("FKTABLE_SCHEM"))
+                                : null));
             }
         }
         return links;
+    }
+
+    private Set<String> unenforced() throws SQLException {
+        if (unenforced == null) {
+            Set<String> names = new HashSet<>();
+            if (UNENFORCED.get(database.getDatabaseProductName()) instanceof String sql) {
+                try {
+                    Connections.forEachRow(
+                            connection, sql, List.of(), row -> names.add(row.getString(1) + "." + row.getString(2)));
+                } catch (SQLException e) {
+                    LOG.debug("Cannot read which foreign keys are enforced", e);
+                }
+            }
+            unenforced = names;
+        }
+        return unenforced;
     }
 
     private static Action action(ResultSet key, String column) throws SQLException {

@@ -109,7 +109,7 @@ final class JdbcWrites {
                 String java = row.getString(2);
                 boolean isImmutable = "YES".equals(row.getString(3));
                 boolean isHarmless = isImmutable || (java != null && !java.contains("Connection"));
-                found.addRoutine(row.getString(1), isHarmless ? "" : null);
+                found.addFunction(row.getString(1), isHarmless ? "" : null);
                 found.reads().addFunction(null, row.getString(1), isImmutable ? "" : null);
                 if (!isHarmless) {
                     writing.add(row.getString(1));
@@ -118,6 +118,8 @@ final class JdbcWrites {
             if (!writing.isEmpty()) {
                 JdbcTriggers.readCallsOfH2(connection, writing).forEach(found::addTrigger);
             }
+        } else if (hiddenTriggers == DatabaseSettings.Handling.RESPECT) {
+            JdbcFunctions.read(connection, product, found);
         }
         return found;
     }

@@ -23,14 +23,14 @@ import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code information_schema} of MySQL or MariaDB, with up to eight statements for each database that has mapped tables or cascades into them. Results
- * are joined here, because MariaDB's views have no indexes.
+ * Reads the {@code information_schema} of MySQL or MariaDB, with up to eight statements for each database that has mapped tables or cascades into them, and
+ * more if a cascade comes from a hidden table. Results are joined here, because MariaDB's views have no indexes.
  */
 final class MysqlCatalog implements Catalog {
     private static final int MICRO_DIGITS = 6;
 
     private static final String TABLES =
-            "select table_name, table_schema, table_type from information_schema.tables where table_schema = ? and table_name";
+            "select table_name, table_type from information_schema.tables where table_schema = ?";
     private static final String COLUMNS = """
             select table_name, column_name, data_type, character_maximum_length, numeric_precision, numeric_scale,
                    datetime_precision, collation_name, is_nullable, column_default, extra
@@ -45,6 +45,9 @@ final class MysqlCatalog implements Catalog {
     private static final String KEY_COLUMNS = """
             select table_name, constraint_name, referenced_table_schema, referenced_table_name, column_name, referenced_column_name
             from information_schema.key_column_usage where table_schema = ? and referenced_table_name is not null""";
+
+    private static final String INDEXED_COLUMNS =
+            "select table_name, column_name from information_schema.statistics where table_schema = ? and column_name is not null";
 
     private interface TableRowHandler {
         void accept(TableDescription table, ResultSet row) throws SQLException;
@@ -63,6 +66,7 @@ final class MysqlCatalog implements Catalog {
     private final int timeDigits;
     private final Map<TableName, List<String>> databasesOfTables = new HashMap<>();
     private final Map<String, Map<String, List<KeyPart>>> keysByDatabase = new HashMap<>();
+    private final Map<String, Map<String, String>> tablesByDatabase = new HashMap<>();
 
     private final MysqlGrants grants = new MysqlGrants();
 
@@ -124,10 +128,12 @@ final class MysqlCatalog implements Catalog {
     }
 
     private void describeDatabase(String database, Map<String, TableDescription> tables) throws SQLException {
-        query(TABLES, database, tables, (table, row) -> {
-            table.exists = true;
-            if (row.getString(3).equals("VIEW")) {
-                table.addUnknownTriggers();
+        tablesIn(database).forEach((name, type) -> {
+            if (tables.get(name) instanceof TableDescription table) {
+                table.exists = true;
+                if (type.equals("VIEW")) {
+                    table.addUnknownTriggers();
+                }
             }
         });
         tables.values().removeIf(table -> !table.exists || !table.needsColumns);
@@ -218,6 +224,38 @@ final class MysqlCatalog implements Catalog {
             }
         }
         return links;
+    }
+
+    /** A table on which the user has no privilege is not listed. A foreign key can refer only to indexed columns. */
+    @Override
+    public Map<String, Set<String>> possibleParents(TableName table) throws SQLException {
+        Map<String, Set<String>> parents = new HashMap<>();
+        if (!tablesIn(table.qualifier()).containsKey(fold(table.name()))) {
+            Set<String> databases = new HashSet<>(Set.of(table.qualifier()));
+            databasesOfTables.values().forEach(databases::addAll);
+            for (String database : databases) {
+                Connections.forEachRow(
+                        connection,
+                        INDEXED_COLUMNS,
+                        List.of(database),
+                        row -> parents.computeIfAbsent(SqlNames.normalize(row.getString(1)), _ -> new HashSet<>())
+                                .add(SqlNames.normalize(row.getString(2))));
+            }
+        }
+        return parents;
+    }
+
+    /** Returns the type of each table. */
+    private Map<String, String> tablesIn(String database) throws SQLException {
+        Map<String, String> known = tablesByDatabase.get(database);
+        if (known != null) {
+            return known;
+        }
+        Map<String, String> types = new HashMap<>();
+        Connections.forEachRow(
+                connection, TABLES, List.of(database), row -> types.put(fold(row.getString(1)), row.getString(2)));
+        tablesByDatabase.put(database, types);
+        return types;
     }
 
     private Map<String, List<KeyPart>> keysIn(String database) throws SQLException {

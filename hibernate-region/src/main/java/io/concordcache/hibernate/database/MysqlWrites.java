@@ -21,7 +21,7 @@ final class MysqlWrites {
     private static final String TRIGGERS =
             "select event_object_table, event_manipulation, action_statement, action_timing from information_schema.triggers where event_object_schema = ?";
     private static final String ROUTINES =
-            "select routine_name, routine_definition, sql_data_access, sql_mode, is_deterministic from information_schema.routines where routine_schema = ?";
+            "select routine_name, routine_definition, sql_data_access, sql_mode, is_deterministic, routine_type from information_schema.routines where routine_schema = ?";
 
     private static final Pattern TRANSACTIONAL = Pattern.compile("(?i)innodb|rocksdb|tokudb|ndb.*");
 
@@ -95,7 +95,12 @@ final class MysqlWrites {
             String source = String.valueOf(row.getString(4)).contains("ORACLE") ? null : source(row.getString(2));
             boolean onlyReads =
                     row.getString(3).equals("NO SQL") || row.getString(3).equals("READS SQL DATA");
-            found.addRoutine(row.getString(1), source == null && onlyReads ? "" : source);
+            String effects = source == null && onlyReads ? "" : source;
+            if (row.getString(6).equals("PROCEDURE")) {
+                found.addRoutine(row.getString(1), effects);
+            } else {
+                found.addFunction(row.getString(1), effects);
+            }
             boolean isImmutable =
                     row.getString(3).equals("NO SQL") && row.getString(5).equals("YES");
             found.reads().addFunction(database, row.getString(1), source == null && isImmutable ? "" : source);

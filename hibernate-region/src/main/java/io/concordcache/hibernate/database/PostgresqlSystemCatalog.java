@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code pg_catalog} with at most seven statements, which need no privileges and run on a standby. */
+/** Reads {@code pg_catalog} with at most eight statements, which need no privileges and run on a standby. */
 final class PostgresqlSystemCatalog implements Catalog {
     static final int FIRST_VERSION = 12;
 
@@ -57,10 +57,12 @@ final class PostgresqlSystemCatalog implements Catalog {
               and (i.indpred is null or pg_get_expr(i.indpred, i.indrelid) = format('(%s IS NOT NULL)', pg_get_indexdef(i.indexrelid, 1, true)))
             """;
 
-    /** A key that only a partition declares also counts for the partitioned table, but does not hold for all its rows. */
+    /** A key that only a partition declares also counts for the partitioned table, but does not hold for all its rows. Nor does one with a disabled trigger. */
     private static final String FOREIGN_KEYS = """
             select cn.nspname, c.relname, k.oid, pn.nspname, p.relname, k.confupdtype, k.confdeltype, ca.attname, pa.attname,
-              case when k.convalidated and child.id = k.conrelid then cn.nspname end
+              case when k.convalidated and child.id = k.conrelid and k.oid not in (
+                select unnest(array[s.oid, s.conparentid]) from pg_catalog.pg_trigger g join pg_catalog.pg_constraint s on s.oid = g.tgconstraint
+                where g.tgenabled in ('D', 'R')) then cn.nspname end
             from pg_catalog.pg_constraint k
             cross join lateral (values (k.conrelid), (case when k.conparentid = 0 then pg_partition_root(k.conrelid)::oid end)) child(id)
             cross join lateral unnest(k.conkey, k.confkey) link(own, referenced)
@@ -226,6 +228,7 @@ final class PostgresqlSystemCatalog implements Catalog {
         WriteCatalogBuilder found = new WriteCatalogBuilder(SqlSyntax.POSTGRESQL, hiddenTriggers);
         Stream.concat(schemas.stream(), namespaces.stream()).forEach(found::addOwnSchema);
         PostgresqlWrites.read(connection, this::mappedName, found);
+        PostgresqlImpliedCalls.read(connection, this::mappedName, found);
         return found;
     }
 

@@ -10,14 +10,14 @@ import java.util.function.UnaryOperator;
 /** Reads what PostgreSQL does in answer to writes and calls, and what its views and functions read, with one statement that needs no privileges. */
 final class PostgresqlWrites {
     /**
-     * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink} and triggers. The common compiled triggers
+     * Only a volatile routine can write, and a compiled one is assumed not to, except for {@code dblink} and triggers. Another routine
+     * may call one that does, unless it belongs to an extension, whose overloaded names would lead to unrelated routines. The common compiled triggers
      * get a source with the same effect. An update that moves a row to another partition deletes and inserts it. The bits of {@code tgtype} are 1 for each
      * row, 2 before, 4 insert, 8 delete, 16 update, 32 truncate and 64 instead of.
      *
      * <p>The inputs of a view or policy come from its stored tree, because printing its definition would lock its tables, and {@code pg_depend} omits built-in objects.
      * A table counts as often as the view names it, but not its entry for permissions. The operations 0 to 8 of a {@code SQLVALUEFUNCTION} read the clock.
-     * The extension function {@code unaccent} is declared stable only because it reads a dictionary. A name that begins with two colons is an
-     * {@linkplain SqlInputs.Call#IMPLIED implied call}.
+     * The extension function {@code unaccent} is declared stable only because it reads a dictionary. An aggregate is always declared immutable.
      */
     private static final String OBJECTS = """
             with relation as (
@@ -39,10 +39,12 @@ final class PostgresqlWrites {
               from pg_catalog.pg_policy p join relation t on t.oid = p.polrelid and t.relrowsecurity and p.polcmd in ('r', '*')),
             named as (
               select oid, nspname, relname, prefix, m[1] as field, m[2]::oid as id
-              from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
+              from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid|aggfnoid|winfnoid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
             select 'relation', nspname, relname, null::text, null::text from relation
             union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
-            union all select 'routine', '', proname, case when provolatile <> 'v' then body end, source from routine where prorettype <> 'pg_catalog.trigger'::regtype
+            union all select 'routine', '', proname, case when provolatile <> 'v' and oid not in (select objid from pg_catalog.pg_depend where classid = 'pg_catalog.pg_proc'::regclass and deptype = 'e')
+                  then body end, source
+              from routine where prorettype <> 'pg_catalog.trigger'::regtype
             union all select case g.tgtype & 67 when 3 then 'BEFORE_ROW' when 1 then 'AFTER_ROW' when 65 then 'INSTEAD' else 'OTHER' end, c.nspname, c.relname,
                 concat(case when g.tgtype & 4 > 0 then 'INSERT' end, case when g.tgtype & 8 > 0 then 'DELETE' end,
                   case when g.tgtype & 16 > 0 or (c.relispartition and g.tgtype & 12 > 0) then 'UPDATE' end,
@@ -58,7 +60,11 @@ final class PostgresqlWrites {
                 substring(pg_get_ruledef(r.oid) from '[[:space:]]DO[[:space:]](.*)')
               from pg_catalog.pg_rewrite r join relation c on c.oid = r.ev_class where r.ev_type <> '1' and r.ev_enabled <> 'D'
             union all select distinct 'OTHER'::text, c.nspname, c.relname, u.events, format('select %I()', p.proname)
-              from (select tableoid, oid, adrelid, 'INSERT'::text from pg_catalog.pg_attrdef
+              from (select class, id, relation, case when relation in (select conrelid from pg_catalog.pg_constraint where 'd' in (confdeltype, confupdtype))
+                    then 'INSERT UPDATE' else 'INSERT' end
+                  from (select tableoid, oid, adrelid from pg_catalog.pg_attrdef
+                    union all select t.tableoid, t.oid, a.attrelid
+                      from pg_catalog.pg_type t join pg_catalog.pg_attribute a on a.atttypid = t.oid and t.typdefaultbin is not null) defaults(class, id, relation)
                 union all select tableoid, oid, conrelid, 'INSERT UPDATE' from pg_catalog.pg_constraint where contype = 'c'
                 union all select k.tableoid, k.oid, a.attrelid, 'INSERT UPDATE'
                   from pg_catalog.pg_constraint k join pg_catalog.pg_attribute a on a.atttypid = k.contypid and k.contypid <> 0
@@ -72,14 +78,6 @@ final class PostgresqlWrites {
                 case when provolatile = 'i' or proname = 'unaccent' then '' else body end
                   || coalesce(E'\\n; select ' || pg_get_expr(proargdefaults, 0), '')
               from routine where prorettype <> 'pg_catalog.trigger'::regtype
-            union all select 'function', '', o.oprname, null, format('select %s.%I()', p.pronamespace::regnamespace, p.proname)
-              from pg_catalog.pg_operator o join pg_catalog.pg_proc p on p.oid = o.oprcode and p.provolatile <> 'i'
-              where o.oprnamespace <> 'pg_catalog'::regnamespace
-            union all select 'function', '', '::' || u.member, null, format('select %s.%I()', p.pronamespace::regnamespace, p.proname)
-              from (select castfunc, ''::text from pg_catalog.pg_cast
-                union all select f.oid, f.proname::text from pg_catalog.pg_proc f join pg_catalog.pg_type t on t.oid = f.proargtypes[0]
-                  where t.typtype = 'c' and f.pronargs - f.pronargdefaults <= 1) u(id, member)
-              join routine p on p.oid = u.id and p.provolatile <> 'i'
             union all select 'view', nspname, relname,
                 case when nodes ~ '[{](SQLVALUEFUNCTION|TABLESAMPLECLAUSE|ROWMARKCLAUSE) ' then 'volatile' end, null from tree where prefix = ''
             union all select 'policy clock', nspname, relname, null, null from tree where prefix <> '' and nodes ~ '[{]SQLVALUEFUNCTION :op [0-8] '
@@ -87,7 +85,7 @@ final class PostgresqlWrites {
               from named v join pg_catalog.pg_class c on v.field = 'relid' and c.oid = v.id and c.oid <> v.oid
               join pg_catalog.pg_namespace n on n.oid = c.relnamespace
             union all select distinct v.prefix || 'call', v.nspname, v.relname, n.nspname, p.proname
-              from named v join pg_catalog.pg_proc p on v.field <> 'relid' and p.oid = v.id and p.provolatile <> 'i'
+              from named v join pg_catalog.pg_proc p on v.field <> 'relid' and p.oid = v.id and (p.provolatile <> 'i' or p.prokind = 'a')
               join pg_catalog.pg_namespace n on n.oid = p.pronamespace and (v.field = 'funcid' or n.nspname <> 'pg_catalog')
             union all select 'parent', a.nspname, a.relname, b.nspname, b.relname
               from pg_catalog.pg_inherits i join relation a on a.oid = i.inhrelid join relation b on b.oid = i.inhparent

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What the database reads for each relation and function, mapped or not. Immutable.
  *
  * @param relations by {@linkplain SqlNames normalized} name
- * @param functions all with each normalized name, and the operators that are neither built in nor immutable
+ * @param functions all with each normalized name, and those of each {@linkplain SqlInputs.Call#implied implied call}
  * @param path the normalized schemas in which the pool's connections look for an unqualified name, in order
  */
 public record ReadCatalog(

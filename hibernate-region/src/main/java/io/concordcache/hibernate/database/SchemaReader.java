@@ -212,8 +212,23 @@ final class SchemaReader {
         }
         links.forEach((key, link) -> cascades.add(deleteRule(key, child, link)));
         for (TableName parent : parents) {
-            readCascadesInto(parent);
+            if (!foreignKeys.containsKey(parent)) {
+                assumeCascadesInto(parent);
+                readCascadesInto(parent);
+            }
         }
+    }
+
+    /** A table whose foreign keys are hidden may have any. */
+    private void assumeCascadesInto(TableName table) throws SQLException {
+        TableChange delete = new TableChange(SqlNames.normalize(table.name()), MutationType.DELETE, null);
+        TableChange update = new TableChange(delete.table(), MutationType.UPDATE, null);
+        catalog.possibleParents(table).forEach((parent, columns) -> {
+            TableChange cause = new TableChange(parent, MutationType.DELETE, null);
+            cascades.add(new Cascade(cause, delete, Map.of()));
+            cascades.add(new Cascade(cause, update, Map.of()));
+            cascades.add(new Cascade(new TableChange(parent, MutationType.UPDATE, columns), update, Map.of()));
+        });
     }
 
     /** The columns of foreign keys without names cannot be told apart. */

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.sql.ImpliedCall;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.ArrayDeque;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * objects of one name are merged.
  *
  * @param routines the bodies of all with each name
+ * @param implied the code that may run for each key of an {@link ImpliedCall}
  * @param schemas those that have been read
  * @param ownSchemas those that may have cached data. An audit trail often has tables of the same names in another
  * @param cascades those that lead to a table with a trigger
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record WriteCatalog(
         Map<String, Relation> relations,
         Map<String, Set<SqlSummary>> routines,
+        Map<String, Set<SqlSummary>> implied,
         Set<String> schemas,
         Set<String> ownSchemas,
         Set<Cascade> cascades,
@@ -44,7 +47,7 @@ public record WriteCatalog(
      *
      * @param triggers includes rules, and the defaults and constraints that call a function
      * @param assigned the columns that they set in the written row, which the summaries omit; may have the markers of {@link DatabaseSchema}
-     * @param functions those that a view calls
+     * @param functions those that a view may call
      * @param sources the relations that a view reads
      * @param relatives the parents, children and partitions of a table
      */
@@ -99,6 +102,6 @@ public record WriteCatalog(
     }
 
     WriteCatalog withCascades(Set<Cascade> rules) {
-        return new WriteCatalog(relations, routines, schemas, ownSchemas, rules, reads);
+        return new WriteCatalog(relations, routines, implied, schemas, ownSchemas, rules, reads);
     }
 }

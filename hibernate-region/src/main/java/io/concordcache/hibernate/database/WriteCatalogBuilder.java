@@ -5,6 +5,7 @@ import io.concordcache.hibernate.database.WriteCatalog.Relation;
 import io.concordcache.hibernate.mapping.InputReader;
 import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.sql.ImpliedCall;
 import io.concordcache.hibernate.sql.OwnRowUpdates;
 import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSummary;
@@ -34,6 +35,8 @@ final class WriteCatalogBuilder {
     private final ReadCatalogBuilder reads;
     private final Map<String, Relation> relations = new HashMap<>();
     private final Map<String, Set<SqlSummary>> routines = new HashMap<>();
+    private final Map<String, Set<SqlSummary>> implied = new HashMap<>();
+    private final Set<String> functions = new HashSet<>();
     private final Set<String> schemas = new HashSet<>();
     private final Set<String> ownSchemas = new HashSet<>();
     private final List<Trigger> triggers = new ArrayList<>();
@@ -123,6 +126,32 @@ final class WriteCatalogBuilder {
         addBody(routines.computeIfAbsent(SqlNames.normalize(name), _ -> new HashSet<>()), source);
     }
 
+    /** As {@link #addRoutine}, for one that a hidden view may call. */
+    void addFunction(String name, @Nullable String source) {
+        addRoutine(name, source);
+        functions.add(SqlNames.normalize(name));
+    }
+
+    /** Adds a function that may write anything. It may commit as a procedure does, because it may have a transaction of its own. */
+    void addAutonomousFunction(String name) {
+        addFunction(name, null);
+        addRoutine(name, callOf(name));
+    }
+
+    /** Records that such a function needs no parentheses. */
+    void addBareCall(String name) {
+        addImplied(ImpliedCall.NAME.key(SqlNames.normalize(name)), callOf(name));
+    }
+
+    private static String callOf(String name) {
+        return "call \"" + SqlNames.normalize(name) + '"';
+    }
+
+    /** Adds code that may run for the key of an {@link ImpliedCall}. */
+    void addImplied(String key, String source) {
+        addBody(implied.computeIfAbsent(key, _ -> new HashSet<>()), source);
+    }
+
     /** Adds a function in which the database allows no write, except through another function. */
     void addReadingRoutine(String name, String source) {
         routines.computeIfAbsent(SqlNames.normalize(name), _ -> new HashSet<>())
@@ -177,7 +206,10 @@ final class WriteCatalogBuilder {
                     .addAll(relation.triggers().getOrDefault(SqlWrite.Type.UPDATE, Set.of()));
             assigned(relation, SqlWrite.Type.INSERT).addAll(assigned(relation, SqlWrite.Type.UPDATE));
         }
-        return new WriteCatalog(relations, routines, schemas, ownSchemas, Set.of(), reads.build());
+        relations.values().stream()
+                .filter(view -> view.traits().contains(WriteCatalog.Trait.INCOMPLETE))
+                .forEach(view -> view.functions().addAll(functions));
+        return new WriteCatalog(relations, routines, implied, schemas, ownSchemas, Set.of(), reads.build());
     }
 
     /** Returns null unless the trigger runs after each row, and has a source. */

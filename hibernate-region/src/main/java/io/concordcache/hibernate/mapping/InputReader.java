@@ -76,6 +76,9 @@ public final class InputReader {
         }
         text.readings().forEach(script -> script.statements().forEach(this::add));
         effects.procedures().forEach(name -> functions.add(new Call(new Name("", name), true)));
+        if (syntax == SqlSyntax.POSTGRESQL) {
+            effects.names().forEach(key -> functions.add(Call.implied(key)));
+        }
         return new SqlInputs(relations, shadowed, functions, unknown);
     }
 
@@ -87,9 +90,6 @@ public final class InputReader {
             IntStream.range(1, code.size())
                     .filter(i -> code.is(i - 1, "in") && code.isName(i))
                     .forEach(starts::add);
-        } else if (syntax == SqlSyntax.POSTGRESQL) {
-            addOperators(code);
-            addImpliedCalls(code);
         }
         for (int start : starts) {
             int end = code.endOfName(start);
@@ -110,28 +110,6 @@ public final class InputReader {
                 unknown = unknown != null && SqlInputs.IDENTITIES.contains(input) ? unknown : input;
             } else if (end > i && code.is(end, '(') && (startsOfExpressions.contains(i) || !isDeclaration(code, i))) {
                 functions.add(new Call(nameOf(code, i, end), !code.is(end + 1, ')')));
-            }
-        }
-    }
-
-    private void addOperators(SqlTokens code) {
-        StringBuilder run = new StringBuilder();
-        for (int i = 0; i <= code.size(); i++) {
-            if (code.is(i, SqlTokens.Kind.SYMBOL) && SqlInputs.OPERATOR_SYMBOLS.contains(code.text(i))) {
-                run.append(code.text(i));
-            } else if (!run.isEmpty()) {
-                functions.add(new Call(new Name("", run.toString()), true));
-                run.setLength(0);
-            }
-        }
-    }
-
-    private void addImpliedCalls(SqlTokens code) {
-        for (int i = 0; i < code.size(); i++) {
-            if (code.is(i, "cast") || (code.is(i, ':') && code.is(i + 1, ':'))) {
-                functions.add(Call.implied(""));
-            } else if (code.is(i - 1, '.') && code.isName(i)) {
-                functions.add(Call.implied(SqlNames.normalize(code.text(i))));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.sql.ImpliedCall;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import java.util.Collections;
@@ -61,7 +62,15 @@ public final class RoleSources {
             case NATURAL_ID -> sources.addNaturalId(metadata.getEntityBinding(role.name()));
             case COLLECTION -> sources.addCollection(metadata.getCollectionBinding(role.name()));
         }
+        sources.addImpliedCalls();
         return new Result(sources.tables, sources.fragments, sources.declared);
+    }
+
+    /** A comparison or a formula may cast any column of the tables. */
+    private void addImpliedCalls() {
+        Set<SqlInputs.Call> calls = new HashSet<>(Set.of(SqlInputs.Call.implied(ImpliedCall.ANY.key(""))));
+        tables.forEach(table -> calls.add(SqlInputs.Call.implied(ImpliedCall.NAME.key(table.name()))));
+        fragments = fragments.plus(new SqlInputs(List.of(), Set.of(), calls, null));
     }
 
     private void addEntity(PersistentClass entity) {

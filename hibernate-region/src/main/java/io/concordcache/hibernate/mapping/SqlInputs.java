@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.sql.ImpliedCall;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param relations the tables and views, as often as it names them
  * @param shadowed the names that it defines itself, which may also stand for relations
- * @param functions the names that it calls, including keywords, built-in functions, and PostgreSQL's operators and implied calls
+ * @param functions the names that it calls, including keywords, built-in functions, and PostgreSQL's implied calls
  * @param unknown describes an input that is no relation, such as the clock; null if there is none
  */
 public record SqlInputs(
@@ -25,9 +26,6 @@ public record SqlInputs(
 
     /** The unknown inputs that tell who the session's user is. */
     public static final Set<String> IDENTITIES = Set.of("current_role", "current_user", "session_user", "user");
-
-    /** The characters of PostgreSQL's operators. */
-    static final String OPERATOR_SYMBOLS = "+-*/<>=~!@#%^&|`?";
 
     public static final SqlInputs NONE = new SqlInputs(List.of(), Set.of(), Set.of(), null);
 
@@ -60,21 +58,16 @@ public record SqlInputs(
 
     /** A use of a function. */
     public record Call(Name function, boolean hasArguments) {
-        /** Stands for the functions of all of the application's casts. With a name after it, it stands for {@code row.name}, which may call a function. */
-        public static final String IMPLIED = "::";
+        private static final String IMPLIED = "::";
 
-        static Call implied(String member) {
-            return new Call(new Name("", IMPLIED + member), true);
+        /** Returns the use of the functions that the catalog lists under the key of an {@link ImpliedCall}. */
+        public static Call implied(String key) {
+            return new Call(new Name("", IMPLIED + key), true);
         }
 
         /** Returns whether it calls only what the catalog lists under its name, if anything. */
         public boolean isImplied() {
             return function.name().startsWith(IMPLIED);
-        }
-
-        /** Returns whether its name is a run of symbols, which may consist of several operators. */
-        public boolean isOperator() {
-            return function.name().chars().allMatch(each -> OPERATOR_SYMBOLS.indexOf(each) >= 0);
         }
     }
 

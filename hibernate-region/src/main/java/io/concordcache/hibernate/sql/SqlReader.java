@@ -342,6 +342,9 @@ public final class SqlReader {
 
     /** Finds the writes and function calls at any depth of a statement. */
     private void scan(SqlTokens code, WriteReader reader, Consumer<SqlWrite> found) {
+        if (syntax == SqlSyntax.POSTGRESQL) {
+            ImpliedCall.addKeys(code, names);
+        }
         int count = 0;
         int endOfMerge = 0;
         int table = -1;

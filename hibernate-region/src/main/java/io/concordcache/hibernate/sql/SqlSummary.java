@@ -7,7 +7,7 @@ import java.util.Set;
  * What a statement, a script or the body of a routine may do, as far as its text tells. Names are {@linkplain SqlText#normalize normalized}.
  *
  * @param functions the names that it may call as functions. Most are keywords or built in
- * @param names its other names, each of which may be a view that calls functions
+ * @param names its other names, each of which may be a view that calls functions, and the keys of its {@linkplain ImpliedCall implied calls}
  * @param procedures the names that it certainly calls
  * @param temporaryTables those that it creates
  * @param droppedTables those that it drops, which changes the schema unless they are temporary

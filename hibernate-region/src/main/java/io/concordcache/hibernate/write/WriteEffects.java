@@ -140,8 +140,9 @@ final class WriteEffects {
         }
     }
 
-    /** Runs the functions of a view, and of the views below it. */
+    /** Runs what a name implies, and the functions of a view and of the views below it. */
     private void read(String name, WriteCatalog catalog) {
+        catalog.implied().getOrDefault(name, Set.of()).forEach(this::run);
         WriteCatalog.Relation view = catalog.relation("", name);
         if (view != null && seen.add(name)) {
             view.functions()
@@ -200,6 +201,7 @@ final class WriteEffects {
                 unknownTables.add(write.table());
             }
         } else {
+            catalog.implied().getOrDefault(write.table(), Set.of()).forEach(this::run);
             followRelation(step, relation);
         }
         for (Cascade rule : database.cascades.from(write.table())) {

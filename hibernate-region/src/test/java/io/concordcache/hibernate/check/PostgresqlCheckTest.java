@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.database.Fingerprint;
 import io.concordcache.hibernate.database.FingerprintReader;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,28 @@ class PostgresqlCheckTest extends ServerCheckContract {
                     .list();
             assertThat(balances(session)).containsOnly(7);
         });
+    }
+
+    @Test
+    void eachNewWayToCallAFunctionOutdatesAllEntries() throws SQLException {
+        elsewhere(
+                "create type feeling as enum ('good')",
+                "create table mood (m feeling)",
+                "create function f(feeling) returns boolean return true");
+        try (Connection connection = DriverManager.getConnection(url)) {
+            for (String definition : List.of(
+                    "create cast (feeling as boolean) with function f",
+                    "create operator !! (rightarg = feeling, function = f)",
+                    "create domain flag as boolean default f('good')",
+                    "create policy p on mood using (f(m))")) {
+                Fingerprint before = FingerprintReader.POSTGRESQL.read(connection);
+                elsewhere(definition);
+
+                assertThat(FingerprintReader.POSTGRESQL.read(connection).outdates(before, Set.of()))
+                        .as(definition)
+                        .isTrue();
+            }
+        }
     }
 
     @Test

@@ -6,13 +6,34 @@ import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.database.SchemaEntities.Folder;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
 import io.concordcache.hibernate.stress.Database;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
 import java.util.Map;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MariaDbSchemaTest extends SchemaContract {
+    @Entity(name = "folder")
+    static class Shelf {
+        @Id
+        long id;
+    }
+
+    @Entity(name = "filed")
+    @Table(name = "note")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Filed {
+        @Id
+        long id;
+
+        long folder;
+    }
+
     @Override
     Database database() {
         return Database.MARIADB;
@@ -137,5 +158,64 @@ class MariaDbSchemaTest extends SchemaContract {
         factory.inTransaction(session -> session.remove(session.find(Folder.class, 1L)));
 
         assertThat(find(Note.class, 1L)).isNull();
+    }
+
+    @Test
+    void aCascadeLeadsThroughATableWithoutPrivileges() {
+        admin(
+                FOLDER,
+                NOTE,
+                "create table middle (id bigint primary key, foreign key (id) references folder (id) on delete cascade on update cascade)",
+                "alter table note add foreign key (folder) references middle (id) on delete cascade on update cascade",
+                "insert into folder values (1), (2), (3)",
+                "insert into middle values (1), (2), (3)",
+                "insert into note (id, folder) values (1, 1), (2, 2), (3, 3)",
+                "revoke all on * from clerk",
+                "grant select, update, trigger on note to clerk",
+                "grant select, insert, update, delete, trigger on folder to clerk");
+        open(Note.class, Shelf.class, Filed.class);
+        assertThat(find(Note.class, 1L)).isNotNull();
+
+        factory.inTransaction(session -> session.remove(session.find(Shelf.class, 1L)));
+        assertThat(find(Note.class, 1L)).isNull();
+
+        assertThat(find(Filed.class, 2L).folder).isEqualTo(2);
+        jdbc("update folder set id = 4 where id = 2");
+        assertThat(find(Filed.class, 2L).folder).isEqualTo(4);
+
+        jdbc("insert into folder values (5)");
+        jdbc("update note set body = 'b' where id = 3");
+        assertThat(factory.getCache().contains(Filed.class, 2L)).isTrue();
+
+        jdbc("delete from folder where id = 4");
+        assertThat(find(Filed.class, 2L)).isNull();
+    }
+
+    @Test
+    void aHiddenViewMayCallAnyFunction() {
+        admin(
+                NOTE,
+                "insert into note (id) values (1)",
+                "create procedure tidy() delete from note",
+                "create view door as select 1 x",
+                "grant execute on * to clerk");
+        open(Note.class);
+        assertThat(find(Note.class, 1L).body).isNull();
+        jdbc("select x from door");
+        assertThat(factory.getCache().contains(Note.class, 1L)).isTrue();
+
+        admin(
+                "create function knock() returns int deterministic begin update note set body = 'knock'; return 1; end",
+                "alter view door as select knock() x");
+        open(Note.class);
+        assertThat(find(Note.class, 1L).body).isNull();
+
+        jdbc("select x from door");
+
+        assertThat(find(Note.class, 1L).body).isEqualTo("knock");
+    }
+
+    private void jdbc(String sql) {
+        factory.inTransaction(session -> InputsContract.execute(session, sql));
     }
 }

@@ -10,6 +10,8 @@ import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
 import io.concordcache.hibernate.sql.BuiltInNames;
 import io.concordcache.hibernate.stress.Database;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Formula;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +36,16 @@ class PostgresqlInputsTest extends ServerInputsContract {
         public boolean validateExistingCurrentSessions() {
             return false;
         }
+    }
+
+    @Entity(name = "stand")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Stand {
+        @Id
+        long id;
+
+        @Formula("place + 1")
+        int worth;
     }
 
     @Override
@@ -105,6 +120,80 @@ class PostgresqlInputsTest extends ServerInputsContract {
         openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
 
         assertFollowsBook(nativeQuery("select cast(s as bigint) from shelf s"), 3, 7);
+    }
+
+    @Test
+    void aQueryAndAFormulaFollowTheFunctionOfAnImplicitCast() {
+        sql(
+                "create type rack as enum ('top')",
+                "create table stand as select 1::bigint id, 'top'::rack place",
+                "create function rack_worth(rack) returns int language sql stable as 'select worth(1)'",
+                "create cast (rack as int) with function rack_worth as implicit");
+        try {
+            openBoth(Map.of(), Book.class, Visitor.class, Stand.class);
+
+            assertFollowsBook(nativeQuery("select place + 1 from stand"), 4, 8);
+            assertFollowsBook(find(Stand.class, 1, stand -> stand.worth), 4, 8);
+        } finally {
+            sql("drop table stand", "drop type rack cascade");
+        }
+    }
+
+    @Test
+    void anImplicitCastBetweenBuiltInTypesCountsEverywhere() {
+        DatabaseServer.execute(
+                adminUrl,
+                "create function flag_worth(boolean) returns bigint language sql stable as 'select worth(1)'",
+                "create cast (boolean as bigint) with function flag_worth as implicit");
+        try {
+            openBoth(Map.of(), Book.class, Visitor.class);
+
+            assertFollowsBook(nativeQuery("select 1 + true"), 4, 8);
+        } finally {
+            DatabaseServer.execute(adminUrl, "drop function flag_worth cascade");
+        }
+    }
+
+    @Test
+    void aQueryAndAViewFollowTheFunctionOfAnAggregate() {
+        sql(
+                "create function add_worth(bigint, bigint) returns bigint language sql stable as 'select $1 + worth($2)'",
+                "create aggregate sum_worth(bigint) (sfunc = add_worth, stype = bigint, initcond = 0)",
+                "create view summed as select sum_worth(id) from shelf");
+        openBoth(Map.of(), Book.class, Visitor.class, ViewEntities.Shelf.class);
+
+        assertFollowsBook(nativeQuery("select sum_worth(id) from shelf"), 3, 7);
+        assertFollowsBook(nativeQuery("select * from summed"), 3, 7);
+    }
+
+    /** The cast has the form of the one from PostGIS' {@code topogeometry} to {@code geometry}. */
+    @Test
+    void anExtensionsCastCostsOnlyTheTablesOfItsType() {
+        DatabaseServer.execute(
+                adminUrl,
+                "create extension citext; create extension hstore; create extension pgcrypto",
+                "create type outline as (id int); alter extension hstore add type outline",
+                "create function title(outline) returns citext language plpgsql stable as 'begin execute ''select 1''; return visit(); end'",
+                "alter extension hstore add function title",
+                "create cast (outline as citext) with function title as implicit");
+        sql(
+                "alter table book add note citext, add tags hstore",
+                "create table stand (id bigint, place int, shape outline)");
+        try {
+            openBoth(Map.of(), Book.class, Visitor.class, Stand.class);
+
+            assertFollowsBook(find(Book.class, 1, book -> book.price), 1, 5);
+            assertFollowsBook(
+                    nativeQuery(
+                            "select sum(cast(price as int)) from book b where b.title like '_' and note is null and tags -> 'a' is null"),
+                    3,
+                    7);
+            assertCaches(find(Visitor.class, 1, visitor -> visitor.visits), 2);
+            assertNotCached(reader, nativeQuery("select count(*) from stand"), 0, "SQL that cannot be read");
+            assertHit(find(Visitor.class, 1, visitor -> visitor.visits), 2);
+        } finally {
+            DatabaseServer.execute(adminUrl, "drop table stand", "drop extension hstore, citext, pgcrypto cascade");
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.hibernate.annotations.Cache;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
@@ -141,6 +142,62 @@ class PostgresqlTriggerFormsTest extends UnrestrictedTriggersContract {
         define(
                 "drop function counted cascade",
                 "create function counted(n int) returns boolean language sql as '" + COUNT_VISIT + " returning true'");
+    }
+
+    /** In a definition, {@code COUNTS} completes a function that counts a visit. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            select 1 !! 1 | create operator !! (leftarg = int, rightarg = int, function = g)
+            select 1 from mood where m like 1 | create function f(feeling, int) returns boolean COUNTS; create operator ~~ (leftarg = feeling, rightarg = int, function = f)
+            select cast(m as int) from mood | create function f(feeling) returns int COUNTS; create cast (feeling as int) with function f
+            update mood set m = 1 | create function f(int) returns feeling COUNTS; create cast (int as feeling) with function f as assignment
+            select h(1) | create function f(int) returns feeling COUNTS; create cast (int as feeling) with function f as implicit
+            select 1::public.amount | create domain amount as int check (counted(value))
+            select k(1) | create domain amount as int check (counted(value)); create function k(amount) returns int language plpgsql as 'begin return 1; end'
+            select o.f from mood o | create function f(mood) returns int COUNTS
+            select (n).counted from mood | select 1
+            select total(n) from mood | create aggregate total(int) (sfunc = g, stype = int)
+            select f() | create function f(b boolean default counted(1)) returns int language plpgsql as 'begin return 1; end'
+            select n from mood | create policy p on mood using (counted(n))
+            insert into mood (n) values (2) | create view door as select counted(1) x; create policy p on mood with check ((select x from door))
+            update mood set n = default | alter table mood alter n set default g(1, 1)
+            update mood set (n, m) = (default, null) | create domain amount as int default g(1, 1); alter table mood alter n type amount
+            insert into mood (m) values (null) | create domain amount as int default g(1, 1); alter table mood alter n type amount
+            delete from bank where id = 2 | alter table mood add b bigint default 2 references bank on delete set default, alter b set default g(1, 1)
+            """)
+    void aFunctionWritesWithoutBeingNamed(String statement, String definition) {
+        String counts = "language plpgsql as $$ begin " + COUNT_VISIT + "; return null; end $$";
+        counted();
+        define(
+                "drop table mood; drop type feeling cascade; drop domain if exists amount cascade; drop function if exists f, g cascade",
+                "create type feeling as enum ('good')",
+                "create table mood as select 1 n, 'good'::feeling m",
+                "create function g(int, int) returns int " + counts,
+                "create function h(feeling) returns int language plpgsql as 'begin return 1; end'",
+                definition.replace("COUNTS", counts));
+        cleanup.add("drop function if exists f(mood)");
+        if (definition.contains("policy")) {
+            sql("alter table mood enable row level security, force row level security");
+        }
+        openBank();
+
+        assertCountsVisit(() -> jdbc(statement), true);
+
+        assertCaches(VISITS, 11);
+        jdbc("update account set n = 1 where id = 1");
+        assertHit(VISITS, 11);
+    }
+
+    @Test
+    void anUpdateThatNamesNoDefaultRunsNone() {
+        counted();
+        sql("alter table account alter stamp set default counted(1)::int");
+        openBank();
+        assertCaches(VISITS, 0);
+
+        jdbc("update account set stamp = 1");
+
+        assertHit(VISITS, 0);
     }
 
     @Test

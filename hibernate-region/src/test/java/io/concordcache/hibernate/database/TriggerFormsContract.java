@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 abstract class TriggerFormsContract extends LibraryFixture {
     static final String COUNT_VISIT = "update visitor set visits = visits + 1";
 
-    private static final Function<Session, Object> VISITS = find(Visitor.class, 1, visitor -> visitor.visits);
+    static final Function<Session, Object> VISITS = find(Visitor.class, 1, visitor -> visitor.visits);
     static final Function<Session, Object> OTHER_ACCOUNT = find(Account.class, 2, account -> account.n);
     private static final Function<Session, Object> ACCOUNTS = find(Bank.class, 1, bank -> bank.accounts.size());
     private static final Function<Session, Object> BANK = find(Bank.class, 1, bank -> bank.id);

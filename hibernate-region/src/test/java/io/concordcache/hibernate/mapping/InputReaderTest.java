@@ -30,7 +30,7 @@ class InputReaderTest {
         assertThat(inputs.unknown()).isNull();
         assertThat(inputs.relations()).map(SqlInputs.Name::qualified).containsExactlyInAnyOrder(names(relations));
         assertThat(inputs.functions())
-                .filteredOn(call -> !call.isOperator() && !call.isImplied())
+                .filteredOn(call -> !call.isImplied())
                 .filteredOn(call -> !BuiltInNames.isPure(call.function().qualified(), call.hasArguments()))
                 .map(call -> call.function().qualified())
                 .containsExactlyInAnyOrder(names(calls));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @WithoutReadTimeout
 class PostgresqlMissingRowsTest extends MissingRowsContract {
     private DatabaseServer server;
+    private String url;
 
     @BeforeAll
     void takeServer() throws IOException {
@@ -32,7 +33,8 @@ class PostgresqlMissingRowsTest extends MissingRowsContract {
 
     @Override
     String createDatabase() {
-        return server.createDatabase();
+        url = server.createDatabase();
+        return url;
     }
 
     @Test
@@ -42,6 +44,21 @@ class PostgresqlMissingRowsTest extends MissingRowsContract {
         sql("delete from Target where id = 2", "delete from Tree where id = 5");
         keys.forEach(key -> sql("alter table %s add foreign key (%s) references %s not valid"
                 .formatted(key.table(), key.column(), key.parent())));
+        openNodes("full");
+        assertThat(find(Eager.class, 2)).isEqualTo("2:null>null");
+        assertThat(find(Eager.class, 2)).isEqualTo("2:null>null");
+
+        insertTargets();
+
+        assertThat(find(Eager.class, 2)).isEqualTo("2:null>2:null>null");
+    }
+
+    @Test
+    void norDoesOneWhoseTriggersAreDisabled() {
+        createSchema();
+        DatabaseServer.execute(
+                server.adminUrl(url), "alter table Target disable trigger all", "alter table Tree disable trigger all");
+        sql("delete from Target where id = 2", "delete from Tree where id = 5");
         openNodes("full");
         assertThat(find(Eager.class, 2)).isEqualTo("2:null>null");
         assertThat(find(Eager.class, 2)).isEqualTo("2:null>null");
