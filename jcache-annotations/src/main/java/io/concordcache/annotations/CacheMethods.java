@@ -5,27 +5,25 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import javax.cache.CacheException;
-import javax.cache.annotation.CacheKeyGenerator;
-import javax.cache.annotation.CacheResolverFactory;
+import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the caching behaviour of JSR-107 chapter 11 to the annotated methods of an application. Thread-safe; a call
  * blocks while its cache operations and its method do.
  */
 public final class CacheMethods implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CacheMethods.class);
-
     private final Components components;
     private final MethodMeters meters;
     private final @Nullable MethodCounters counters;
     private final NamedCacheResolverFactory namedCaches;
     private final CacheResultHandler.Shared shared;
-    private final Map<Method, Class<?>> defaultCacheUsers = new ConcurrentHashMap<>();
     private final Map<Class<?>, Map<Method, PreparedMethod<?>>> prepared = new ConcurrentHashMap<>();
+
+    /** Null until the first call. */
+    private volatile @Nullable SharedDefaultCaches sharedDefaults;
 
     /**
      * Creates an instance, which resolves each method at its first call.
@@ -106,29 +104,19 @@ public final class CacheMethods implements AutoCloseable {
             throw new CacheException(
                     MethodNames.of(method) + " has no cache annotation, and neither does " + type.getName());
         }
-        PreparedMethod<?> made = new PreparedMethod<>(resolved);
+        PreparedMethod<?> made = new PreparedMethod<>(resolved, sharedDefaults().keysOf(resolved, type));
         PreparedMethod<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
                 .putIfAbsent(method, made);
-        if (other == null && resolved.kind() == Kind.RESULT && usesDefaults(resolved)) {
-            warnIfShared(method, type);
-        }
         return other == null ? made : other;
     }
 
-    private static boolean usesDefaults(CacheMethod<?> method) {
-        return method.hasGeneratedName()
-                && method.keyGenerator() == CacheKeyGenerator.class
-                && method.resolverFactory() == CacheResolverFactory.class;
-    }
-
-    /** JSR-107 names the default cache after the class that declares the method. */
-    private void warnIfShared(Method method, Class<?> type) {
-        Class<?> first = defaultCacheUsers.putIfAbsent(method, type);
-        if (first != null) {
-            LOG.warn(
-                    MethodNames.of(method) + ": " + first.getName() + " and " + type.getName()
-                            + " share its default cache, so each may return the results of the other; give each class its own @CacheDefaults(cacheName)");
+    private SharedDefaultCaches sharedDefaults() {
+        SharedDefaultCaches known = sharedDefaults;
+        if (known == null) {
+            known = new SharedDefaultCaches(components.beanClasses());
+            sharedDefaults = known;
         }
+        return known;
     }
 
     /** A method whose handlers are created at its first call. */
@@ -136,9 +124,11 @@ public final class CacheMethods implements AutoCloseable {
         private record Handlers<A extends Annotation>(CacheResultHandler<A> results, PutRemoveHandler<A> changes) {}
 
         private final CacheMethod<A> method;
+        private final UnaryOperator<GeneratedCacheKey> keys;
         private volatile @Nullable Handlers<A> handlers;
 
-        PreparedMethod(CacheMethod<A> method) {
+        PreparedMethod(CacheMethod<A> method, UnaryOperator<GeneratedCacheKey> keys) {
+            this.keys = keys;
             this.method = method;
         }
 
@@ -151,6 +141,7 @@ public final class CacheMethods implements AutoCloseable {
             if (made == null) {
                 ResolvedMethod<A> resolved = new ResolvedMethod<>(
                         method,
+                        keys,
                         components,
                         namedCaches,
                         meters,

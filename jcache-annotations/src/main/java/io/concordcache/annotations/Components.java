@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.util.Set;
 import javax.cache.CacheManager;
 
 /**
@@ -19,6 +20,11 @@ public interface Components {
      * caller does not close it.
      */
     CacheManager cacheManager();
+
+    /** Returns the classes of the application's beans, to find those that inherit the same method. The result is kept. */
+    default Set<Class<?>> beanClasses() {
+        return Set.of();
+    }
 
     /** Returns the application's transactions, never null. Called at the first miss or update; the result is kept. */
     default Transactions transactions() {

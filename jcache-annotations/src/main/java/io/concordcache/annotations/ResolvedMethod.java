@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -34,6 +35,10 @@ final class ResolvedMethod<A extends Annotation> {
     final @Nullable CacheResolver exceptionResolver;
     final MethodMeter meter;
     private final @Nullable CacheKeyGenerator generator;
+
+    /** See {@link SharedDefaultCaches#keysOf}. */
+    private final UnaryOperator<GeneratedCacheKey> keys;
+
     private final CacheTarget.OnUnstorable onUnstorable;
 
     private final AtomicBoolean warnedOfUncacheable = new AtomicBoolean();
@@ -48,12 +53,14 @@ final class ResolvedMethod<A extends Annotation> {
     /** Obtains beans from the container, which may call annotated methods in turn. */
     ResolvedMethod(
             CacheMethod<A> method,
+            UnaryOperator<GeneratedCacheKey> keys,
             Components components,
             CacheResolverFactory namedCaches,
             MethodMeters meters,
             CacheTarget.OnUnstorable onUnstorable) {
         this.onUnstorable = onUnstorable;
         this.method = method;
+        this.keys = keys;
         Supplier<CacheResolverFactory> factories = () -> method.resolverFactory() == CacheResolverFactory.class
                 ? namedCaches
                 : components.get(method.resolverFactory());
@@ -149,9 +156,10 @@ final class ResolvedMethod<A extends Annotation> {
     }
 
     private GeneratedCacheKey generateKey(CallContext<A> call) {
-        return generator == null
-                ? defaultKey(call)
-                : requireResult(generator.generateCacheKey(call), generator, "generateCacheKey");
+        return keys.apply(
+                generator == null
+                        ? defaultKey(call)
+                        : requireResult(generator.generateCacheKey(call), generator, "generateCacheKey"));
     }
 
     /** Returns the same key as {@link MethodKeyGenerator}, without allocating the parameter objects. */

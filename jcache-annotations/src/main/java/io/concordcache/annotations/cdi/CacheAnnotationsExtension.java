@@ -113,6 +113,7 @@ public class CacheAnnotationsExtension implements Extension {
     }
 
     private void addManagedClass(Class<?> type) {
+        hidden.addManagedClass(type);
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             ineffective.addManagedClass(each.getName());
         }

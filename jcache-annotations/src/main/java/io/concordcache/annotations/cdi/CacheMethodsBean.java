@@ -12,11 +12,15 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
 import jakarta.interceptor.InvocationContext;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +138,17 @@ public class CacheMethodsBean {
                                 + ", which an annotation specifies, is not a bean and cannot be instantiated; make it a bean, or a public class with a public no-argument constructor",
                         e);
             }
+        }
+
+        @Override
+        public Set<Class<?>> beanClasses() {
+            Instance<HiddenBeans> hidden = beans.select(HiddenBeans.class);
+            return hidden.isResolvable()
+                    ? hidden.get().managedClasses()
+                    : beans.select(BeanContainer.class).get().getBeans(Object.class, Any.Literal.INSTANCE).stream()
+                            .<Class<?>>map(Bean::getBeanClass)
+                            .filter(Objects::nonNull)
+                            .collect(Collectors.toSet());
         }
 
         @Override

@@ -21,7 +21,7 @@ import javax.cache.annotation.CacheResolverFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's beans that configure the annotations, as the extension has seen them. Payara puts the classes that an extension adds into a bean
+ * The application's beans that configure the annotations, and its managed classes, as the extension has seen them. Payara puts the classes that an extension adds into a bean
  * archive that sees no other, so injection does not find these beans there. Thread-safe.
  */
 final class HiddenBeans {
@@ -31,6 +31,7 @@ final class HiddenBeans {
             List.of(Transactions.class, CacheKeyGenerator.class, CacheResolverFactory.class);
 
     private final Set<Bean<?>> beans = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> managedClasses = ConcurrentHashMap.newKeySet();
     private final Queue<CreationalContext<?>> contexts = new ConcurrentLinkedQueue<>();
 
     /** Adds the bean if the annotations may ask for it. */
@@ -41,6 +42,14 @@ final class HiddenBeans {
         if (isWanted && isAccessible(bean.getBeanClass())) {
             beans.add(bean);
         }
+    }
+
+    void addManagedClass(Class<?> type) {
+        managedClasses.add(type);
+    }
+
+    Set<Class<?>> managedClasses() {
+        return managedClasses;
     }
 
     /** The beans of an isolated module of an EAR are meant to be invisible. */

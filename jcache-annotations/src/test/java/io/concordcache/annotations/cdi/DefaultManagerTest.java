@@ -7,7 +7,6 @@ import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.MicroProfileApplication;
-import io.concordcache.raft.log.LogLines;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -154,33 +153,6 @@ class DefaultManagerTest {
         }
         assertThat(own.getCache("default-manager").get(MethodKey.of("tea"))).isEqualTo("tea1");
         own.destroyCache("default-manager");
-    }
-
-    public abstract static class Repository<T> {
-        @CacheResult
-        public T find(T id) {
-            return id;
-        }
-    }
-
-    @ApplicationScoped
-    public static class Orders extends Repository<Long> {}
-
-    @ApplicationScoped
-    public static class Users extends Repository<String> {}
-
-    @Test
-    void warnsOfBeansThatShareTheDefaultCacheOfAnInheritedMethod() {
-        try (LogLines log = new LogLines("io.concordcache.annotations");
-                SeContainer started = Container.WELD.start(Orders.class, Users.class)) {
-            started.select(Orders.class).get().find(1L);
-            started.select(Users.class).get().find("anna");
-            assertThat(log.all())
-                    .filteredOn(line -> line.contains("share its default cache"))
-                    .singleElement()
-                    .asString()
-                    .contains("Orders", "Users");
-        }
     }
 
     @Test

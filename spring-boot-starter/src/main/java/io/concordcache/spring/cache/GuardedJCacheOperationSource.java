@@ -5,6 +5,7 @@ import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.annotation.CacheMethodDetails;
@@ -13,7 +14,9 @@ import javax.cache.annotation.CacheResolverFactory;
 import javax.cache.annotation.CacheResult;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
 import org.springframework.cache.jcache.interceptor.JCacheOperation;
@@ -22,6 +25,13 @@ import org.springframework.cache.jcache.interceptor.JCacheOperation;
 final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource implements Guard {
     private final ErrorPolicy errors;
     private final GuardReport guards;
+    private final BeanFactory beans;
+
+    /** @param singletons how many existed then; until all do, a bean may be known only by the return type of its factory method */
+    private record Analysis(SharedDefaultCaches caches, int singletons) {}
+
+    private volatile @Nullable Analysis analysis;
+    private volatile boolean isStarted;
     private final Map<Method, ValueType> exceptionTypes = new ConcurrentHashMap<>();
 
     /** Takes the place of a source that has not been used yet. */
@@ -35,11 +45,20 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
         setBeanFactory(beans);
         this.errors = errors;
         this.guards = guards;
+        this.beans = beans;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        super.afterSingletonsInstantiated();
+        analysis = null;
+        isStarted = true;
     }
 
     @Override
     protected CacheResolver getDefaultCacheResolver() {
-        return guarded(super.getDefaultCacheResolver());
+        CacheResolver resolver = guarded(super.getDefaultCacheResolver());
+        return (GuardedResolver) context -> perBean(resolver.resolveCaches(context), context);
     }
 
     @Override
@@ -48,7 +67,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
         return (GuardedResolver) context -> {
             Collection<? extends Cache> views = resolver.resolveCaches(context);
             InvocationCacheView.expect(views, exceptionTypes.computeIfAbsent(context.getMethod(), ValueType::thrownBy));
-            return views;
+            return perBean(views, context);
         };
     }
 
@@ -93,5 +112,42 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
             }
             return inspected(views);
         };
+    }
+
+    private static boolean usesDefaultCache(JCacheOperation<?> operation) {
+        return operation.getCacheName().endsWith(")")
+                && operation.getCacheAnnotation() instanceof CacheResult result
+                && result.cacheName().isEmpty()
+                && operation.getCacheResolver() instanceof GuardedResolver;
+    }
+
+    /** Separates the entries of beans that have the same default cache. Leaves the caches of other providers alone. */
+    private Collection<? extends Cache> perBean(
+            Collection<? extends Cache> views, CacheOperationInvocationContext<?> context) {
+        if (!(context.getOperation() instanceof JCacheOperation<?> operation)
+                || !(beans instanceof ConfigurableListableBeanFactory listable)
+                || views.size() != 1) {
+            return views;
+        }
+        Cache view = views.iterator().next();
+        boolean isOwner = usesDefaultCache(operation);
+        if ((!isOwner && isLoad(operation)) || !(view instanceof InvocationCacheView || view instanceof DryRunCache)) {
+            return views;
+        }
+        SharedDefaultCaches shared = sharedCaches(listable);
+        return shared.contains(view.getName()) && (!isOwner || shared.contains(operation.getCacheName()))
+                ? List.of(new PerBeanCache(view, isOwner ? shared.nameOf(context.getTarget()) : null))
+                : views;
+    }
+
+    private SharedDefaultCaches sharedCaches(ConfigurableListableBeanFactory listable) {
+        Analysis known = analysis;
+        if (known == null || (!isStarted && known.singletons() != listable.getSingletonCount())) {
+            known = new Analysis(
+                    new SharedDefaultCaches(listable, this, GuardedJCacheOperationSource::usesDefaultCache),
+                    listable.getSingletonCount());
+            analysis = known;
+        }
+        return known.caches();
     }
 }
