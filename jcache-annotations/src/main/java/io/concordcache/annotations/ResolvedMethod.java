@@ -47,6 +47,8 @@ final class ResolvedMethod<A extends Annotation> {
     /** The cache to which the method's value type was last declared. */
     private volatile @Nullable Cache<?, ?> declaredTo;
 
+    private volatile boolean hasWrittenThrough;
+
     /** Null until the first lookup, which gives the bean's class. */
     private volatile @Nullable ValueType resultType;
 
@@ -131,10 +133,13 @@ final class ResolvedMethod<A extends Annotation> {
     /** May open the cache, unlike {@link #withKey}. */
     GeneratedCacheKey key(CallContext<A> call) {
         GeneratedCacheKey key = knownOrNewKey(call);
-        if (hasDefaultKeys() && (method.kind() != Kind.RESULT || method.skipGet())) {
+        // A change with such an argument clears the cache. In a write-through cache it cannot, so no result is cached
+        // there.
+        boolean isChange = method.kind() != Kind.RESULT || method.skipGet();
+        if (hasDefaultKeys() && (isChange || declaredTo == null || hasWrittenThrough)) {
             for (int position : method.keyPositions()) {
                 if (LenientRecords.occurIn(call.argument(position))
-                        && !target(call, null).writesThrough()) {
+                        && (isChange ? !target(call, null).writesThrough() : mayWriteThrough(call))) {
                     throw MethodKeyGenerator.invalidKeyParameter(
                             method.toString(),
                             position,
@@ -144,6 +149,14 @@ final class ResolvedMethod<A extends Annotation> {
             }
         }
         return key;
+    }
+
+    private boolean mayWriteThrough(CallContext<A> call) {
+        try {
+            return target(call, null).writesThrough();
+        } catch (CacheException e) {
+            return true;
+        }
     }
 
     private GeneratedCacheKey knownOrNewKey(CallContext<A> call) {
@@ -186,6 +199,9 @@ final class ResolvedMethod<A extends Annotation> {
         if (cache != declaredTo && resolver == this.resolver) {
             if (method.kind() == Kind.RESULT || method.kind() == Kind.PUT) {
                 Providers.access(cache).declareValueType(method.genericValueType());
+            }
+            if (Providers.access(cache).writesThrough()) {
+                hasWrittenThrough = true;
             }
             declaredTo = cache;
         }

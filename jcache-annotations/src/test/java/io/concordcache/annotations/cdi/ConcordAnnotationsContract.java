@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
+import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -27,6 +29,9 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 import javax.cache.annotation.GeneratedCacheKey;
+import javax.cache.configuration.FactoryBuilder;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.integration.CacheWriter;
 import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -225,6 +230,50 @@ abstract class ConcordAnnotationsContract extends AnnotationsContract {
                         .allMatch(form -> keys.getGenerated(new Converting(form), "loaded")
                                 .equals("loaded"));
             });
+        }
+    }
+
+    /** A clear would reach the writer. */
+    @ApplicationScoped
+    public static class WrittenKeys {
+        @CacheResult(cacheName = "written")
+        public String get(@CacheKey Object key, String result) {
+            return result;
+        }
+
+        @CacheRemove(cacheName = "written")
+        public void remove(Object key) {}
+    }
+
+    private static final class NoWriter implements CacheWriter<Object, Object>, Serializable {
+        @Override
+        public void write(Cache.Entry<?, ?> entry) {}
+
+        @Override
+        public void writeAll(Collection<Cache.Entry<?, ?>> entries) {}
+
+        @Override
+        public void delete(Object key) {}
+
+        @Override
+        public void deleteAll(Collection<?> keys) {}
+    }
+
+    @Test
+    void aWriteThroughCacheKeepsNoResultThatARemovalCouldMiss() {
+        try (SeContainer container = container().start(WrittenKeys.class, Managers.class)) {
+            Managers.current()
+                    .createCache(
+                            "written",
+                            new MutableConfiguration<>()
+                                    .setWriteThrough(true)
+                                    .setCacheWriterFactory(FactoryBuilder.factoryOf(new NoWriter())));
+            WrittenKeys keys = container.select(WrittenKeys.class).get();
+            keys.get(new ConvertingRecord("Ann"), "old");
+            keys.get("plain", "kept");
+            keys.remove(new ConvertingRecord("ann"));
+            assertThat(keys.get(new ConvertingRecord("Ann"), "new")).isEqualTo("new");
+            assertThat(keys.get("plain", "miss")).isEqualTo("kept");
         }
     }
 
