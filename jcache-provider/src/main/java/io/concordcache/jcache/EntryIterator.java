@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.marshal.result.ResultEnvelope;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
         return ahead.size() > unexpired ? ahead.removeLast() : null;
     }
 
-    /** Returns null if the entry was written by another version of its class. */
+    /** Returns null if the entry was written by another version of its class, and evicts it if it is the result of a method. */
     private Cache.@Nullable Entry<K, V> read(Read read) {
         K key = cache.codec.findKey(read.key());
         if (key == null) {
@@ -82,7 +83,13 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             return new ConcordEntry<>(key, value);
         }
         Bytes bytes = read.entry().value();
-        return cache.codec.hasUndeclaredType(bytes) ? new UndeclaredEntry<>(key, bytes, cache.codec) : null;
+        if (cache.codec.hasUndeclaredType(bytes)) {
+            return new UndeclaredEntry<>(key, bytes, cache.codec);
+        }
+        if (ResultEnvelope.isIn(bytes.unwrap())) { // the caller may be looking for keys to evict
+            cache.client.evict(read.key(), read.entry().version());
+        }
+        return null;
     }
 
     private void readAhead() {

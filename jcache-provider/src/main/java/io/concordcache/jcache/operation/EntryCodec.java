@@ -233,7 +233,9 @@ public final class EntryCodec<K, V> {
 
     /** Marshals a value, and finds what a reader would miss. Returns null if it needs no check, or if {@link #value} rejects it. */
     public @Nullable EncodedValue encodeChecked(Object value) {
-        if (ImmutableTypes.isLeaf(value) || value instanceof byte[] || !hasOwnValueFormat()) {
+        if ((ImmutableTypes.isLeaf(value) && !(value instanceof Enum))
+                || value instanceof byte[]
+                || !hasOwnValueFormat()) {
             return null;
         }
         try {
@@ -245,7 +247,7 @@ public final class EntryCodec<K, V> {
     }
 
     /** An application's marshaller is trusted to lose nothing, and may store more than the fields of a value. */
-    private boolean hasOwnValueFormat() {
+    boolean hasOwnValueFormat() {
         return valueMarshaller instanceof StandardMarshaller || valueMarshaller instanceof LossDetector;
     }
 

@@ -54,13 +54,15 @@ public final class ResultReader<V> {
         }
         boolean isChecked = ResultEnvelope.isIn(bytes.unwrap());
         try {
-            V value = isChecked ? codec.requireValue(bytes) : ExactReading.of(() -> codec.requireValue(bytes));
+            V value = isChecked || !codec.hasOwnValueFormat()
+                    ? codec.requireValue(bytes)
+                    : ExactReading.of(() -> codec.requireValue(bytes));
             return expected.admits(value, isChecked)
                     ? value
                     : reject("an object of " + value.getClass() + " does not fit the type " + expected);
         } catch (CacheRejectedException e) {
             return reject((e.getCause() instanceof MarshalException cause ? cause : e).getMessage());
-        } catch (MarshalException | ClassCastException e) {
+        } catch (MarshalException | ClassCastException | TypeNotPresentException e) {
             return reject(e.getMessage());
         }
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.cache.Cache;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
@@ -33,6 +34,8 @@ class ResultVersionsTest {
     /** A declaration, a return type and a result, separated by {@code #}. Where they differ, {@code «old|new»} has both versions. */
     enum Change {
         NONE("record R(int a, Set<String> b) {} # R # new R(1, new HashSet<>(List.of(\"b\")))"),
+        CONSTANT("enum E { UNKNOWN«|, KNOWN» } # E # E.«UNKNOWN|KNOWN»"),
+        PROPERTY("record R(@com.fasterxml.jackson.annotation.JsonProperty(\"«a|b»\") int a) {} # R # new R(«1|2»)"),
         COMPONENT("record R(int a«|, int b») {} # R # new R(1«|, 2»)"),
         NESTED_COMPONENT("record I(int a«|, int b») {} record R(List<I> all) {} # R # new R(List.of(new I(1«|, 2»)))"),
         FIELD("static class C extends Base { int «min|max» = 1; public String toString() { return \"\" + «min|max»; } }"
@@ -197,8 +200,7 @@ class ResultVersionsTest {
             for (String style : STYLES) {
                 String key = newKey();
                 assertThat(before.hits(Change.NONE, style, cache, key)).isFalse();
-                assertThat(after.hits(Change.NONE, style, cache, key) || after.hits(Change.NONE, style, cache, key))
-                        .isTrue();
+                assertThat(after.hits(Change.NONE, style, cache, key)).isTrue();
                 assertThat(before.hits(Change.NONE, style, cache, key)).isTrue();
             }
         }
@@ -211,11 +213,11 @@ class ResultVersionsTest {
                 .containsExactly(false, true, false, true);
     }
 
-    /** A direct put has the format in which 0.7.0 stores results. That has no trace of an enum's other constants. */
+    /** A direct put has the format in which 0.7.0 stores results. That has no trace of annotations, or of an enum's other constants. */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"ENUM", "NULL"})
+            names = {"ENUM", "CONSTANT", "PROPERTY", "NULL"})
     void aMethodHitsADirectPutOnlyIfItHasTheSameShape(Change change) {
         for (String cache : CACHES) {
             for (String style : List.of("plain", "once")) {
@@ -237,6 +239,16 @@ class ResultVersionsTest {
             before.application.cache(cache).put(key, before.call(Change.COMPONENT, "uncached"));
             assertThat(after.application.cache(cache).get(key).get()).hasToString("R[a=1, b=0]");
         }
+    }
+
+    @Test
+    void anEvictionByIterationReachesAnotherShape() {
+        var _ = after.hits(Change.COMPONENT, "plain", "iterated", "key");
+        Cache cache = before.application.cache("iterated");
+        for (Object entry : (Iterable<?>) cache.getNativeCache()) {
+            cache.evict(((javax.cache.Cache.Entry<?, ?>) entry).getKey());
+        }
+        assertThat(after.hits(Change.COMPONENT, "plain", "iterated", "key")).isFalse();
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.nio.ByteBuffer;
@@ -14,7 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -40,7 +43,7 @@ final class ClassShapes {
     private ClassShapes() {}
 
     /** Returns a number that is the same in all JVMs in which these classes, none of which belongs to the JDK, have the same shapes. */
-    static long fingerprint(List<Class<?>> types) {
+    static long fingerprint(Collection<Class<?>> types) {
         long sum = 0;
         for (Class<?> type : types) {
             sum += HASHES.get(type);
@@ -113,8 +116,30 @@ final class ClassShapes {
     private static String jsonMappingOf(AnnotatedElement element) {
         return Arrays.stream(element.getDeclaredAnnotations())
                 .filter(annotation -> annotation.annotationType().getName().contains(".jackson."))
-                .map(Annotation::toString)
+                .map(ClassShapes::textOf)
                 .collect(Collectors.joining());
+    }
+
+    /** {@link Annotation#toString} has no fixed order, and includes the defaults that a new release of Jackson adds. */
+    private static String textOf(Object value) {
+        if (value instanceof Object[] values) {
+            return Arrays.stream(values).map(ClassShapes::textOf).toList().toString();
+        }
+        if (!(value instanceof Annotation annotation)) {
+            return Arrays.deepToString(new Object[] {value});
+        }
+        SortedSet<String> members = new TreeSet<>();
+        for (Method member : annotation.annotationType().getDeclaredMethods()) {
+            try {
+                Object given = member.invoke(annotation);
+                if (!Objects.deepEquals(given, member.getDefaultValue())) {
+                    members.add(member.getName() + "=" + textOf(given));
+                }
+            } catch (ReflectiveOperationException e) {
+                members.add(member.getName()); // it names a missing class
+            }
+        }
+        return "@" + annotation.annotationType().getName() + members;
     }
 
     private static long hash(String text) {

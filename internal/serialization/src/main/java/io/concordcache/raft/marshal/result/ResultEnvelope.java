@@ -19,14 +19,19 @@ public final class ResultEnvelope {
 
     private ResultEnvelope() {}
 
-    static byte[] wrap(long fingerprint, List<String> classNames, byte[] payload) {
-        byte[] names = StringCodec.encode(String.join(";", classNames));
-        return new EncodingWriter(PREFIX.length + 2 * Long.BYTES + names.length + payload.length)
+    /** Returns all that precedes the encoded value. */
+    static byte[] header(long fingerprint, List<String> classNames) {
+        return new EncodingWriter(128)
                 .writeRaw(PREFIX)
                 .writeLong(fingerprint)
-                .writeNested(names)
-                .writeRaw(payload)
+                .writeNested(StringCodec.encode(String.join(";", classNames)))
                 .toBytes();
+    }
+
+    static byte[] wrap(byte[] header, byte[] payload) {
+        byte[] envelope = Arrays.copyOf(header, header.length + payload.length);
+        System.arraycopy(payload, 0, envelope, header.length, payload.length);
+        return envelope;
     }
 
     public static boolean isIn(byte[] bytes) {

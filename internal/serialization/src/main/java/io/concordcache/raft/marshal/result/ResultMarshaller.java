@@ -13,9 +13,9 @@ import io.concordcache.raft.marshal.format.CheckedEncoding;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * {@link ResultEnvelope}, which is read only where its classes have the same shapes. Other values pass through unchanged. Thread-safe.
  */
 public final class ResultMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
-    private static final int MAX_FINGERPRINTS = 10_000;
+    private static final int MAX_REMEMBERED = 10_000;
 
     private final Marshaller plain;
     private final StandardMarshaller standard;
 
-    /** The classes that Java serialization has been seen to restore, and that leave it nothing to omit. */
-    private final Set<Class<?>> faithful = ConcurrentHashMap.newKeySet();
+    /** The header for each set of classes that Java serialization has been seen to restore, and that leave it nothing to omit. */
+    private final Map<Set<Class<?>>, byte[]> faithful = new ConcurrentHashMap<>();
 
     /** The fingerprints that are known to match the classes of this JVM. */
     private final Set<Long> matching = ConcurrentHashMap.newKeySet();
@@ -63,19 +63,28 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
             return checked;
         }
         List<Object> parts = checked.parts();
-        List<Class<?>> classes = parts == null ? List.of() : classesOf(parts);
-        if (parts == null || !faithful.containsAll(classes)) {
+        Set<Class<?>> classes = parts == null ? null : classesOf(parts);
+        byte[] header = classes == null ? null : faithful.get(classes);
+        if (header == null) {
             ResultComparison comparison = new ResultComparison();
             String loss = findLoss(comparison, value, checked);
             if (loss != null) {
-                classes.forEach(faithful::remove);
                 return new CheckedEncoding(checked.bytes(), loss);
             }
-            classes.stream().filter(ResultMarshaller::isPlain).forEach(faithful::add);
-            classes = parts == null ? classesOf(comparison.copies()) : classes;
+            header = headerOf(classes == null ? classesOf(comparison.copies()) : classes);
+            if (classes != null
+                    && faithful.size() < MAX_REMEMBERED
+                    && classes.stream().allMatch(ResultMarshaller::isPlain)) {
+                faithful.put(classes, header);
+            }
         }
-        List<String> names = classes.stream().map(Class::getName).toList();
-        return new CheckedEncoding(ResultEnvelope.wrap(ClassShapes.fingerprint(classes), names, checked.bytes()), null);
+        return new CheckedEncoding(ResultEnvelope.wrap(header, checked.bytes()), null);
+    }
+
+    private static byte[] headerOf(Set<Class<?>> classes) {
+        return ResultEnvelope.header(
+                ClassShapes.fingerprint(classes),
+                classes.stream().map(Class::getName).sorted().toList());
     }
 
     private static boolean isPlain(Class<?> type) {
@@ -101,8 +110,8 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
         }
     }
 
-    /** Returns the classes outside the JDK, ordered by name. */
-    private static List<Class<?>> classesOf(Collection<Object> parts) {
+    /** Returns the classes outside the JDK. */
+    private static Set<Class<?>> classesOf(Collection<Object> parts) {
         Set<Class<?>> classes = new HashSet<>();
         for (Object part : parts) {
             Class<?> type = part instanceof Enum<?> constant ? constant.getDeclaringClass() : part.getClass();
@@ -113,7 +122,7 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
                 classes.add(type);
             }
         }
-        return classes.stream().sorted(Comparator.comparing(Class::getName)).toList();
+        return classes;
     }
 
     @Override
@@ -145,7 +154,7 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
                             + classes.stream().map(Class::getName).toList(),
                     null);
         }
-        if (matching.size() < MAX_FINGERPRINTS) {
+        if (matching.size() < MAX_REMEMBERED) {
             matching.add(fingerprint);
         }
     }
