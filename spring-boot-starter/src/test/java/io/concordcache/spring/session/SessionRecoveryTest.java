@@ -87,6 +87,7 @@ class SessionRecoveryTest {
         return new WebApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(ConcordAutoConfiguration.class, ConcordSessionAutoConfiguration.class))
+                .withPropertyValues("spring.application.name=" + Repositories.DEFAULTS.application())
                 .withInitializer(context -> context.addApplicationListener((ApplicationListener<?>) event -> {
                     if (event instanceof SessionCreatedEvent creation) {
                         created.add(creation.getSessionId());
