@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -22,13 +23,15 @@ final class MysqlWrites {
             "select event_object_table, event_manipulation, action_statement, action_timing from information_schema.triggers where event_object_schema = ?";
     private static final String ROUTINES =
             "select routine_name, routine_definition, sql_data_access, sql_mode, is_deterministic, routine_type from information_schema.routines where routine_schema = ?";
+    private static final String ALL_FUNCTIONS =
+            "select routine_name, routine_definition, sql_data_access, sql_mode, routine_schema from information_schema.routines where routine_type = 'FUNCTION'";
 
     private static final Pattern TRANSACTIONAL = Pattern.compile("(?i)innodb|rocksdb|tokudb|ndb.*");
 
     private MysqlWrites() {}
 
     /**
-     * Also reads the databases that the views, triggers and routines of the given ones use.
+     * Also reads the databases that the views, triggers and routines of the given ones use, and what the functions of all others write.
      *
      * @param hidesTriggers tests a database and a table
      */
@@ -49,6 +52,13 @@ final class MysqlWrites {
             due.addAll(found.reads().namedSchemas());
             due.removeIf(database -> done.contains(SqlNames.normalize(database)));
         }
+        Set<String> known = found.functionNames();
+        Connections.forEachRow(connection, ALL_FUNCTIONS, List.of(), row -> {
+            if (!done.contains(SqlNames.normalize(row.getString(5)))
+                    && !known.contains(SqlNames.normalize(row.getString(1)))) {
+                found.addRoutine(row.getString(1), effectsOf(row));
+            }
+        });
     }
 
     private static void readDatabase(
@@ -91,11 +101,8 @@ final class MysqlWrites {
                     source(row.getString(3))));
         });
         Connections.forEachRow(connection, ROUTINES, name, row -> {
-            // In Oracle's mode, a call needs no keyword.
-            String source = String.valueOf(row.getString(4)).contains("ORACLE") ? null : source(row.getString(2));
-            boolean onlyReads =
-                    row.getString(3).equals("NO SQL") || row.getString(3).equals("READS SQL DATA");
-            String effects = source == null && onlyReads ? "" : source;
+            String source = sourceOf(row);
+            String effects = effectsOf(row);
             if (row.getString(6).equals("PROCEDURE")) {
                 found.addRoutine(row.getString(1), effects);
             } else {
@@ -105,6 +112,17 @@ final class MysqlWrites {
                     row.getString(3).equals("NO SQL") && row.getString(5).equals("YES");
             found.reads().addFunction(database, row.getString(1), source == null && isImmutable ? "" : source);
         });
+    }
+
+    /** In Oracle's mode, a call needs no keyword, so the source cannot be read. */
+    private static @Nullable String sourceOf(ResultSet routine) throws SQLException {
+        return String.valueOf(routine.getString(4)).contains("ORACLE") ? null : source(routine.getString(2));
+    }
+
+    /** Returns a source that has the routine's writes; null if they are unknown. */
+    private static @Nullable String effectsOf(ResultSet routine) throws SQLException {
+        String source = sourceOf(routine);
+        return source == null && List.of("NO SQL", "READS SQL DATA").contains(routine.getString(3)) ? "" : source;
     }
 
     private static @Nullable String source(@Nullable String shown) {

@@ -132,6 +132,10 @@ final class WriteCatalogBuilder {
         functions.add(SqlNames.normalize(name));
     }
 
+    Set<String> functionNames() {
+        return Set.copyOf(functions);
+    }
+
     /** Adds a function that may write anything. It may commit as a procedure does, because it may have a transaction of its own. */
     void addAutonomousFunction(String name) {
         addFunction(name, null);

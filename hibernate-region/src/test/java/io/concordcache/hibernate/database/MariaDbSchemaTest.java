@@ -215,6 +215,29 @@ class MariaDbSchemaTest extends SchemaContract {
         assertThat(find(Note.class, 1L).body).isEqualTo("knock");
     }
 
+    @Test
+    void aFunctionOfAnUnmappedDatabaseWrites() {
+        String home = DatabaseServer.select(url, "select database()");
+        String tools = home + "_tools";
+        admin(
+                NOTE,
+                "insert into note (id) values (1)",
+                "create database " + tools,
+                "create function " + tools + ".stamp() returns int deterministic begin update " + home
+                        + ".note set body = 'stamped'; return 1; end",
+                "create function " + tools + ".answer() returns int no sql return 42",
+                "grant execute on " + tools + ".* to clerk");
+        open(Note.class);
+        assertThat(find(Note.class, 1L).body).isNull();
+        jdbc("select " + tools + ".answer()");
+        assertThat(factory.getCache().contains(Note.class, 1L)).isTrue();
+
+        jdbc("select " + tools + ".stamp()");
+
+        assertThat(find(Note.class, 1L).body).isEqualTo("stamped");
+        admin("drop database " + tools);
+    }
+
     private void jdbc(String sql) {
         factory.inTransaction(session -> InputsContract.execute(session, sql));
     }
