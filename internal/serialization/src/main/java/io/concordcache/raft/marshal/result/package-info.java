@@ -1,5 +1,5 @@
 /**
- * Stores the results of methods so that a hit equals the result, or is a miss. See docs/adr/0063-method-results.md.
+ * Stores the results of methods so that a hit equals the result, or is a miss. See docs/adr/0065-method-results.md.
  *
  * <p>Internal: not part of the public API.
  */
