@@ -62,7 +62,7 @@ final class LazyAccessors {
                 }
             }
         }
-        return accessors;
+        return List.copyOf(accessors);
     }
 
     private static boolean isAccessor(Method method, Field field) {
