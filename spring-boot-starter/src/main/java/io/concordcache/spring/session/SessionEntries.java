@@ -253,8 +253,8 @@ final class SessionEntries implements AutoCloseable {
         return outcome;
     }
 
-    /** Changes a {@link SessionValue.Ids} atomically, and returns the result. The change may run more than once. */
-    Set<String> updateSet(String key, Consumer<Set<String>> change) {
+    /** Changes a {@link SessionValue.Ids} atomically. The change may run more than once. */
+    void updateSet(String key, Consumer<Set<String>> change) {
         long deadline = deadlineNanos();
         while (true) {
             Entry entry = get(key);
@@ -262,7 +262,7 @@ final class SessionEntries implements AutoCloseable {
             Set<String> after = new LinkedHashSet<>(before);
             change.accept(after);
             if (after.equals(before)) {
-                return after;
+                return;
             }
             Condition when = entry == null ? Condition.ABSENT : new Condition.VersionIs(entry.version());
             Mutation then = after.isEmpty()
@@ -270,7 +270,7 @@ final class SessionEntries implements AutoCloseable {
                     : new Mutation.Put(new SessionValue.Ids(after).toBytes(), Expiry.ETERNAL);
             Outcome outcome = write(new Write(key, when, then));
             if (outcome.held() || outcome.status() == Outcome.Status.NO_CACHE) {
-                return after;
+                return;
             }
             checkDeadline(deadline);
         }

@@ -38,7 +38,7 @@ final class SessionIndexes {
             }
         }
         if (!ended.isEmpty()) {
-            var _ = entries.updateSet(key(name, value), known -> known.removeAll(ended));
+            entries.updateSet(key(name, value), known -> known.removeAll(ended));
         }
         return found;
     }
@@ -56,7 +56,7 @@ final class SessionIndexes {
         String oldId = before == null ? now.id() : before.id();
         now.state().indexes().forEach((name, value) -> {
             if (!oldId.equals(now.id()) || !value.equals(old.get(name)) || unconfirmed.contains(name)) {
-                var _ = entries.updateSet(key(name, value), ids -> {
+                entries.updateSet(key(name, value), ids -> {
                     ids.remove(oldId);
                     ids.add(now.id());
                 });
@@ -70,6 +70,6 @@ final class SessionIndexes {
     }
 
     void remove(String name, String value, String id) {
-        var _ = entries.updateSet(key(name, value), ids -> ids.remove(id));
+        entries.updateSet(key(name, value), ids -> ids.remove(id));
     }
 }

@@ -27,7 +27,7 @@ public final class CacheOwnership {
         this.application = application;
     }
 
-    /** @param application the name under which this node uses a cache; empty if it has none */
+    /** Returns the rule for a node that uses a cache under this name, which is empty if it has none. */
     public static CacheOwnership of(String application) {
         return new CacheOwnership(application);
     }
