@@ -24,11 +24,14 @@ final class AsyncCalls<A extends Annotation> {
     private final TransactionScopes transactions;
     private final OffloadOrder order;
 
-    /** Whether the method runs whatever the cache holds, and before it is changed. Its invocation then need not be deferred. */
+    /** Whether the method runs whatever the cache holds, and before it is changed. It then runs even if nobody subscribes. */
     private final boolean runsFirst;
 
     /** That context ends when the call returns, so the method cannot be deferred. */
     private final boolean activatesRequestContext;
+
+    /** False if the last call has used another provider's cache. The method then has no lock to wait for. */
+    private volatile boolean hasSoftLocks = true;
 
     AsyncCalls(ResolvedMethod<A> resolved, TransactionScopes transactions, OffloadOrder order) {
         this.resolved = resolved;
@@ -42,6 +45,10 @@ final class AsyncCalls<A extends Annotation> {
                 .anyMatch(each -> each.annotationType()
                         .getName()
                         .equals("jakarta.enterprise.context.control.ActivateRequestContext"));
+    }
+
+    void recordSoftLocks(boolean ofCache) {
+        hasSoftLocks = ofCache;
     }
 
     @Nullable
@@ -74,10 +81,9 @@ final class AsyncCalls<A extends Annotation> {
             return inline(call, invocation, handler);
         }
         CallContext<A> keyed = resolved.withKey(call);
-        // A removal cannot be deferred for a cache that fails to open, so the method must then not run.
-        if (runsFirst && resolved.wasOpened()) {
-            Invocation outcome = runNow(invocation);
-            return loop.offload(threads(loop, keyed), () -> handler.handle(keyed, outcome));
+        if (runsFirst && !hasSoftLocks) { // so that its change precedes the loop's next lookup
+            CompletionStage<?> outcome = Stages.of(invocation);
+            return loop.offload(threads(loop, keyed), () -> handler.handle(keyed, () -> outcome));
         }
         return offload(loop, keyed, deferred(keyed, invocation), handler);
     }
@@ -85,24 +91,36 @@ final class AsyncCalls<A extends Annotation> {
     private Object lazy(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
         // The application's generator may read the context in which the method runs, which is then the subscriber's.
         CallContext<A> keyed = runsFirst || resolved.hasDefaultKeys() ? resolved.withKey(call) : call;
-        if (runsFirst && !resolved.wasOpened() && loopToLeave() == null) {
-            var _ = resolved.cacheToChange(keyed); // the method must not run if this fails
+        MutinyResults.Interception each = interception(keyed, handler);
+        Invocation source = deferred(keyed, invocation);
+        if (!runsFirst) {
+            return intercept(source, each);
         }
-        boolean runsNow = runsFirst && (resolved.wasOpened() || loopToLeave() == null);
-        Invocation source = runsNow ? runNow(invocation) : deferred(keyed, invocation);
-        MutinyResults.Interception each = subscribe -> {
+        EagerCall eager = new EagerCall(source, each, interception(keyed.afterUnlockedRun(), handler));
+        if (!hasSoftLocks || (activatesRequestContext && loopToLeave() != null)) {
+            eager.runUnlocked();
+        } else {
+            eager.start();
+        }
+        if (eager.thrown() instanceof Exception e && !method.filter().accepts(e)) {
+            throw e;
+        }
+        return intercept(eager::result, eager);
+    }
+
+    private MutinyResults.Interception interception(CallContext<A> keyed, Handler<A> handler) {
+        return subscribe -> {
             EventLoop loop = loopToLeave();
             return loop == null
                     ? inline(keyed, subscribe, handler)
                     : offload(loop, resolved.withKey(keyed), subscribe, handler);
         };
-        if (method.resultType() == ResultType.UNI) {
-            if (runsNow) {
-                MutinyResults.invalidateIfResolved(source, each);
-            }
-            return MutinyResults.uni(source, each);
-        }
-        return runsFirst ? MutinyResults.multiThenChange(source, each) : MutinyResults.changeThenMulti(source, each);
+    }
+
+    private Object intercept(Invocation source, MutinyResults.Interception each) {
+        return method.resultType() == ResultType.UNI
+                ? MutinyResults.uni(source, each)
+                : MutinyResults.multi(source, each);
     }
 
     /** A transaction is bound to its thread, so its calls stay there. */
@@ -121,21 +139,6 @@ final class AsyncCalls<A extends Annotation> {
         return method.kind() == Kind.RESULT
                 ? order.forLookup(method.getCacheName(), keyed.knownKey(), threads)
                 : order.forChange(method.getCacheName(), keyed.knownKey(), threads);
-    }
-
-    /** Runs the method, and returns what repeats its outcome. Throws an exception at once unless it changes the cache. */
-    private Invocation runNow(Invocation invocation) throws Exception {
-        try {
-            Object result = invocation.proceed();
-            return () -> result;
-        } catch (Exception e) {
-            if (!method.filter().accepts(e)) {
-                throw e;
-            }
-            return () -> {
-                throw e;
-            };
-        }
     }
 
     /** Keeps a method that runs after its call has returned from computing the result of other arguments. */

@@ -17,6 +17,7 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
     private final @Nullable Object[] arguments;
     private final @Nullable GeneratedCacheKey knownKey;
     private final @Nullable UnstorableKeyException keyFailure;
+    private boolean hasRunUnlocked;
 
     /** @param arguments not copied; the key is generated before anything can modify them */
     CallContext(CacheMethod<A> method, Object target, @Nullable Object[] arguments) {
@@ -39,9 +40,9 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
     /** Returns this call with the outcome of its key generation. */
     CallContext<A> withKey(Supplier<GeneratedCacheKey> generation) {
         try {
-            return new CallContext<>(method, target, arguments, generation.get(), null);
+            return derive(arguments, generation.get(), null);
         } catch (UnstorableKeyException e) {
-            return new CallContext<>(method, target, arguments, null, e);
+            return derive(arguments, null, e);
         }
     }
 
@@ -54,7 +55,25 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
                 copies[position] = copy;
             }
         }
-        return new CallContext<>(method, target, copies, knownKey, keyFailure);
+        return derive(copies, knownKey, keyFailure);
+    }
+
+    /** Returns this call for a subscription whose method has already run, outside of the subscription's locks. */
+    CallContext<A> afterUnlockedRun() {
+        CallContext<A> later = derive(arguments, knownKey, keyFailure);
+        later.hasRunUnlocked = true;
+        return later;
+    }
+
+    boolean hasRunUnlocked() {
+        return hasRunUnlocked;
+    }
+
+    private CallContext<A> derive(
+            @Nullable Object[] values, @Nullable GeneratedCacheKey key, @Nullable UnstorableKeyException failure) {
+        CallContext<A> derived = new CallContext<>(method, target, values, key, failure);
+        derived.hasRunUnlocked = hasRunUnlocked;
+        return derived;
     }
 
     void bindTo(RebindableInvocation invocation) {

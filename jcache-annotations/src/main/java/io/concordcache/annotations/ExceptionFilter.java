@@ -16,6 +16,10 @@ record ExceptionFilter(
             return ifBothEmpty;
         }
         return (included.isEmpty() || included.stream().anyMatch(each -> each.isInstance(exception)))
-                && excluded.stream().noneMatch(each -> each.isInstance(exception));
+                && !excludes(exception);
+    }
+
+    boolean excludes(Throwable exception) {
+        return excluded.stream().anyMatch(each -> each.isInstance(exception));
     }
 }

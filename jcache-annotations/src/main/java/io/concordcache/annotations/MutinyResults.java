@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Presents each subscription to a {@code Uni} or {@code Multi} as a call that returns a stage. Loaded only if Mutiny is on the class path. */
 final class MutinyResults {
@@ -21,55 +20,41 @@ final class MutinyResults {
         Object around(Invocation subscribe) throws Exception;
     }
 
-    /** The class of a {@code Uni} that already has its item. */
-    private static final Class<?> RESOLVED = resolvedClass();
-
     private MutinyResults() {}
-
-    private static Class<?> resolvedClass() {
-        Class<?> resolved = Uni.createFrom().item(true).getClass();
-        if (resolved.isInstance(Uni.createFrom().item(() -> true))
-                || !resolved.isInstance(Uni.createFrom().voidItem())) {
-            LoggerFactory.getLogger(MutinyResults.class)
-                    .warn(
-                            "This version of Mutiny, or a UniInterceptor, hides whether a Uni already has its item. A method that returns one changes its cache only when it is subscribed to.");
-            return Void.class;
-        }
-        return resolved;
-    }
 
     static Object uni(Invocation method, Interception interception) {
         return intercept(Uni.createFrom().<Object>deferred(() -> invokeUni(method)), interception);
     }
 
-    /** A method that returns a plain item has done its work, even if nobody subscribes. Its key is removed as after a cancellation. */
-    @SuppressWarnings("FutureReturnValueIgnored") // a subscriber gets the outcome of its own change
-    static void invalidateIfResolved(Invocation outcome, Interception change) {
-        if (invokeUni(outcome).getClass() == RESOLVED) {
-            var _ = Stages.of(
-                    () -> change.around(() -> CompletableFuture.failedFuture(new SingleFlight.AbandonedException())));
-        }
-    }
-
-    static Object multiThenChange(Invocation method, Interception change) {
-        return Multi.createFrom()
-                .<Object>deferred(() -> invokeMulti(method))
-                .onTermination()
-                .call((failure, isCancelled) -> {
-                    if (failure == null && !isCancelled) {
-                        return intercept(Uni.createFrom().voidItem(), change);
-                    }
-                    Throwable cause = failure == null ? new SingleFlight.AbandonedException() : failure;
-                    return intercept(Uni.createFrom().failure(cause), change)
-                            .onFailure()
-                            .recoverWithNull();
-                });
-    }
-
-    static Object changeThenMulti(Invocation method, Interception change) {
-        return intercept(Uni.createFrom().voidItem(), change)
-                .onItem()
-                .<Object>transformToMulti(ignored -> invokeMulti(method));
+    /** The stage of a subscription lasts until the {@code Multi} terminates, which then waits for the interception. */
+    static Object multi(Invocation method, Interception interception) {
+        return Multi.createFrom().<Object>deferred(() -> {
+            CompletableFuture<Boolean> mayStart = new CompletableFuture<>();
+            CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+            CompletionStage<?> handled = Stages.of(() -> interception.around(() -> {
+                mayStart.complete(true);
+                return outcome;
+            }));
+            var _ = handled.exceptionally(failure -> {
+                mayStart.completeExceptionally(failure);
+                return null;
+            });
+            return Uni.createFrom()
+                    .completionStage(mayStart.copy())
+                    .onItem()
+                    .<Object>transformToMulti(started -> invokeMulti(method))
+                    .onTermination()
+                    .call((failure, isCancelled) -> {
+                        Uni<?> ended = Uni.createFrom().completionStage(handled);
+                        if (failure == null && !isCancelled) {
+                            outcome.complete(true);
+                            return ended;
+                        }
+                        outcome.completeExceptionally(new CompletionException(
+                                failure == null ? new SingleFlight.AbandonedException() : failure));
+                        return ended.onFailure().recoverWithNull();
+                    });
+        });
     }
 
     private static Uni<?> invokeUni(Invocation method) {

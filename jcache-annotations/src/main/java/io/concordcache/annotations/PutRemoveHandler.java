@@ -1,19 +1,19 @@
 package io.concordcache.annotations;
 
-import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.AnnotatedCall;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
-import io.concordcache.transactions.Providers;
+import io.concordcache.transactions.ExpectedChange;
+import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.annotation.Annotation;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import javax.cache.Cache;
-import javax.cache.CacheException;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
@@ -86,10 +86,9 @@ final class PutRemoveHandler<A extends Annotation> {
         } else {
             resolved.meter.miss();
         }
-        Predicate<Object> storeResult = change.beginReload(change.target, change.cache);
-        Predicate<Object> storeException = exceptions == null
-                ? value -> false
-                : change.beginReload(resolved.exceptionTarget(exceptions), exceptions);
+        Predicate<Object> storeResult = value -> change.reload(change.target, value);
+        Predicate<Object> storeException =
+                value -> exceptions != null && change.reload(resolved.exceptionTarget(exceptions), value);
         return change.around(
                 () -> {
                     try {
@@ -115,20 +114,16 @@ final class PutRemoveHandler<A extends Annotation> {
         private final AnnotatedCall call;
 
         Change(CallContext<A> context) {
-            GeneratedCacheKey generated = generateKey(context);
-            key = generated;
+            key = generateKey(context);
             cache = resolved.cacheToChange(context);
-            CacheTarget changed = resolved.target(context, cache);
-            target = changed;
+            target = resolved.target(context, cache);
             call = new AnnotatedCall(
                     transactions.coordinator,
                     cache == null ? transactions.join() : transactions.join(cache),
-                    changes -> {
-                        // JTA has no read-only transactions, and most skipGet methods only read.
-                        if (method.afterInvocation() && !method.skipGet()) {
-                            changes.accept(changed, generated);
-                        }
-                    });
+                    name -> false);
+            if (context.hasRunUnlocked()) {
+                call.distrustValues();
+            }
         }
 
         private @Nullable GeneratedCacheKey generateKey(CallContext<A> context) {
@@ -144,10 +139,15 @@ final class PutRemoveHandler<A extends Annotation> {
             }
         }
 
+        private AnnotatedCall.Work work() {
+            return method.isAsynchronous() ? AnnotatedCall.Work.ASYNCHRONOUS : AnnotatedCall.Work.SYNCHRONOUS;
+        }
+
         /** An asynchronous method may complete in another transaction, or after that of its call. */
-        private @Nullable CacheTransaction transaction() {
-            CacheTransaction transaction = call.transaction();
-            return transaction == null || transaction.hasEnded() ? transactions.join() : transaction;
+        private @Nullable CacheTransaction orCurrent(@Nullable CacheTransaction ofCall) {
+            CacheTransaction current =
+                    ofCall == null || ofCall.hasEnded() || method.isAsynchronous() ? transactions.join() : null;
+            return current == null ? ofCall : current;
         }
 
         void remove() {
@@ -155,18 +155,18 @@ final class PutRemoveHandler<A extends Annotation> {
         }
 
         private void remove(CacheTarget from, @Nullable Object removed) {
-            CacheTransaction transaction = transaction();
             if (!method.afterInvocation()) {
-                call.recordEarlyEviction(transaction, from, removed);
+                call.evictEarly(from, removed, work());
+                return;
             }
+            CacheTransaction transaction = orCurrent(call.transactionOfEviction(from));
             var _ = transaction == null
                     ? from.remove(removed)
-                    : transaction.evict(
-                            from, removed, method.afterInvocation() ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);
+                    : transaction.evict(from, removed, Eviction.AFTER_WRITES);
         }
 
         void invalidate() {
-            CacheTransaction transaction = transaction();
+            CacheTransaction transaction = orCurrent(call.transactionOfEviction(target));
             if (transaction == null) {
                 target.invalidate(key);
             } else {
@@ -175,72 +175,103 @@ final class PutRemoveHandler<A extends Annotation> {
         }
 
         boolean put(Object value) {
-            return store(target, known -> {
-                CacheTransaction transaction = transaction();
-                if (transaction == null) {
-                    return target.putResult(known, value);
-                }
-                transaction.put(target, known, value);
-                call.dropIfRolledBack(target, known);
-                return true;
-            });
+            return store(target, value, (transaction, known) -> transaction.put(target, known, value));
         }
 
-        private boolean store(CacheTarget into, Predicate<Object> put) {
+        /** Like {@link #put}, for a value that may only have been read. */
+        boolean reload(CacheTarget into, Object value) {
+            return store(into, value, (transaction, known) -> transaction.reload(into, known, value));
+        }
+
+        private boolean store(CacheTarget into, Object value, BiConsumer<CacheTransaction, Object> inTransaction) {
             GeneratedCacheKey known = key;
-            AtomicBoolean isStored = new AtomicBoolean();
             if (known == null) {
                 remove(into, null);
-            } else {
-                transactions.coordinator.afterPut(into, known);
-                into.applyAnnotation(known, () -> isStored.set(put.test(known)), () -> remove(into, null));
+                return false;
             }
-            return isStored.get();
-        }
-
-        /** Returns what stores the value, or removes the key if the value is refused. */
-        Predicate<Object> beginReload(CacheTarget into, @Nullable Cache<?, ?> opened) {
-            CacheTransaction transaction = call.transaction();
-            if (transaction != null) {
-                return value -> store(into, known -> {
-                    transaction.reload(into, known, value);
-                    return true;
-                });
-            }
-            CacheAccess.Load load = fence(into, opened);
-            return value -> store(
-                    into,
-                    known -> into.putResult(
-                            known,
-                            value,
-                            (access, prepared) -> load != null
-                                    && load.prepare().apply(prepared).getAsBoolean()));
-        }
-
-        private CacheAccess.@Nullable Load fence(CacheTarget into, @Nullable Cache<?, ?> opened) {
-            try {
-                return opened == null || key == null
-                        ? null
-                        : Providers.access(opened).beginReload(key);
-            } catch (CacheException e) {
-                if (into.isUncacheable(key, e)) {
-                    return null;
+            AtomicBoolean isStored = new AtomicBoolean();
+            Runnable put = () -> {
+                CacheTransaction transaction = orCurrent(
+                        method.afterInvocation()
+                                ? call.transactionOfPut(into)
+                                : call.transactionOfEarlyPut(into, known));
+                if (transaction != null) {
+                    inTransaction.accept(transaction, known);
+                    call.dropIfRolledBack(into, known);
                 }
-                throw e;
-            }
+                isStored.set(transaction != null || into.putResult(known, value));
+            };
+            into.applyAnnotation(known, put, () -> remove(into, null));
+            return isStored.get();
         }
 
         /** Runs the action before the call or, with {@code afterInvocation}, after it returns or throws an exception that the annotation lists. */
         @Nullable
         Object around(Invocation invocation, Consumer<@Nullable Object> action) throws Exception {
             Object result;
+            try {
+                if (method.afterInvocation()) {
+                    lock();
+                } else {
+                    action.accept(null);
+                }
+                result = proceed(invocation, action);
+            } catch (Throwable e) {
+                var _ = call.complete();
+                throw e;
+            }
+            if (result == null || !method.isAsynchronous()) {
+                succeed(result, action);
+                return result;
+            }
+            call.continueAsynchronously();
+            UnaryOperator<Executor> ordering =
+                    threads -> completions.order.forChange(method.getCacheName(), key, threads);
+            return completions.whenComplete(result, method.getMethod().getReturnType(), ordering, (value, failure) -> {
+                if (failure == null) {
+                    succeed(value, action);
+                    return;
+                }
+                try {
+                    fail(failure, call::afterLateFailure, action);
+                } finally {
+                    var _ = call.complete();
+                }
+            });
+        }
+
+        private void lock() {
+            calls.recordSoftLocks(target.hasSoftLocks());
+            boolean mayKeepEntry = isRemoval() && !method.filter().excluded().isEmpty();
+            call.expect(new ExpectedChange(
+                    target, key, mayKeepEntry ? Certainty.UNLESS_EXCEPTION_MATCHES : Certainty.CERTAIN, failure -> {
+                        resolved.meter.error();
+                        throw failure;
+                    }));
+            call.lock(work());
+        }
+
+        private boolean isRemoval() {
+            return method.kind() == Kind.REMOVE || method.kind() == Kind.REMOVE_ALL;
+        }
+
+        private @Nullable Object proceed(Invocation invocation, Consumer<@Nullable Object> action) throws Exception {
+            call.enter();
+            try {
+                return invocation.proceed();
+            } catch (Throwable e) {
+                fail(e, call::afterFailure, action);
+                throw e;
+            } finally {
+                call.exit();
+            }
+        }
+
+        private void succeed(@Nullable Object result, Consumer<@Nullable Object> action) {
             RuntimeException failure;
             try {
                 if (method.afterInvocation()) {
-                    result = proceedThen(invocation, action);
-                } else {
-                    action.accept(null);
-                    result = proceed(invocation);
+                    action.accept(result);
                 }
             } finally {
                 failure = call.complete();
@@ -248,52 +279,20 @@ final class PutRemoveHandler<A extends Annotation> {
             if (failure != null) {
                 throw failure;
             }
-            return result;
-        }
-
-        private @Nullable Object proceed(Invocation invocation) throws Exception {
-            call.enter();
-            try {
-                return invocation.proceed();
-            } catch (Exception e) {
-                call.afterFailure(e);
-                throw e;
-            } finally {
-                call.exit();
-            }
-        }
-
-        private @Nullable Object proceedThen(Invocation invocation, Consumer<@Nullable Object> action)
-                throws Exception {
-            Object result;
-            try {
-                result = proceed(invocation);
-            } catch (Throwable e) {
-                afterFailure(e, action);
-                throw e;
-            }
-            if (result != null && method.isAsynchronous()) {
-                UnaryOperator<Executor> ordering =
-                        threads -> completions.order.forChange(method.getCacheName(), key, threads);
-                return completions.whenComplete(
-                        result, method.getMethod().getReturnType(), ordering, (value, failure) -> {
-                            if (failure == null) {
-                                action.accept(value);
-                            } else if (failure instanceof SingleFlight.AbandonedException) {
-                                // A cancelled method may have changed the data source.
-                                target.applyAnnotation(key, this::invalidate, () -> remove(target, null));
-                            } else {
-                                afterFailure(failure, action);
-                            }
-                        });
-            }
-            action.accept(result);
-            return result;
         }
 
         /** Runs the action if the filter accepts the method's exception. A cache failure is added to that exception as suppressed. */
-        private void afterFailure(Throwable failure, Consumer<@Nullable Object> action) {
-            if (!method.skipGet() && method.filter().accepts(failure)) {
+        private void fail(Throwable failure, Consumer<Throwable> report, Consumer<@Nullable Object> action) {
+            boolean isCancelled = failure instanceof SingleFlight.AbandonedException;
+            if (!isCancelled && isRemoval() && method.filter().excludes(failure)) {
+                call.keepEntries();
+                return;
+            }
+            report.accept(failure);
+            if (!isCancelled
+                    && method.afterInvocation()
+                    && !method.skipGet()
+                    && method.filter().accepts(failure)) {
                 try {
                     action.accept(null);
                 } catch (RuntimeException e) {

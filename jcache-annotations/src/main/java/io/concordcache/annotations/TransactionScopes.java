@@ -73,7 +73,7 @@ final class TransactionScopes {
                 complete(current, scope, committed);
             });
             if (isRegistered) {
-                transactions().beforeCommit(() -> coordinator.beforeCommit(scope, null));
+                transactions().beforeCommit(() -> coordinator.beforeCommit(scope));
                 transactions().afterUnknownOutcome(() -> coordinator.afterUnknownOutcome(scope));
             }
             return scope;
@@ -88,7 +88,7 @@ final class TransactionScopes {
     @Nullable
     Object observeCommit(Invocation transactional) throws Exception {
         AnnotatedCall call =
-                new AnnotatedCall(coordinator, null, changes -> {}); // without changes, it needs no completion
+                new AnnotatedCall(coordinator, null, name -> false); // without changes, it needs no completion
         call.enter();
         try {
             return transactional.proceed();

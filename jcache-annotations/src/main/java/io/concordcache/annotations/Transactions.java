@@ -34,8 +34,8 @@ public interface Transactions {
     boolean afterCompletion(Consumer<Boolean> action);
 
     /**
-     * Registers an action to run on the committing thread just before the calling thread's transaction commits. It locks the keys of the annotated
-     * methods that have called that transaction. The default does nothing.
+     * Registers an action to run on the committing thread just before the calling thread's transaction commits. It takes the locks that annotated
+     * methods have postponed, and renews the others. The default does nothing.
      */
     default void beforeCommit(Runnable action) {}
 

@@ -230,6 +230,17 @@ public final class AnnotationSupport {
         return new CacheUpdate(components.client, components.expiry, System::nanoTime);
     }
 
+    /** Makes a write that concerns no key of the application. */
+    void requireStore() {
+        components.checkOpen();
+        var _ = components.client.fenceLoads(List.of(Bytes.EMPTY));
+    }
+
+    /** Returns whether the age of an entry matters beyond its expiry. */
+    boolean refreshesAhead() {
+        return components.refresher != null;
+    }
+
     /** See {@link CacheUpdate#remove}. */
     int remove(CacheUpdate update, @Nullable Object key) {
         if (key == null) {
@@ -247,6 +258,15 @@ public final class AnnotationSupport {
             notifyOfClear();
         }
         return removed;
+    }
+
+    /** See {@link CacheUpdate#restoration}. A new version must not revive an entry that lookups reject for its old one. */
+    CacheUpdate.@Nullable Fill restoration(CacheUpdate update, Bytes key) {
+        try {
+            return update.restoration(key, version -> cache.results.accepts(key, version));
+        } catch (CacheException e) {
+            return null;
+        }
     }
 
     /** See {@link CacheUpdate#removeSelected}. */

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link CacheAccess} for Concord's caches. */
@@ -138,6 +139,20 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
         return !holdsMethodResults() || resultsAmong(List.of((Bytes) id), puts).isEmpty();
     }
 
+    /** Keeps the keys that an annotation may have generated, including those that this application cannot read. */
+    private List<Bytes> generatedAmong(List<Bytes> keys) {
+        return keys.stream().filter(this::mayBeGenerated).toList();
+    }
+
+    private boolean mayBeGenerated(Bytes key) {
+        try {
+            Object decoded = support.codec().findKey(key);
+            return decoded == null || decoded instanceof GeneratedCacheKey;
+        } catch (RuntimeException e) {
+            return true;
+        }
+    }
+
     /** Drops the keys of direct puts. Reads the entries whose origin is not known. */
     private List<Bytes> resultsAmong(List<Bytes> keys, DirectPuts puts) {
         List<Bytes> others =
@@ -215,12 +230,6 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
-    public Load beginReload(Object key) {
-        var load = cache.beginReload(key, Duration.ZERO);
-        return new Load(load::prepare, load::isCurrent);
-    }
-
-    @Override
     public boolean needsRefreshes() {
         return support.needsRefreshes();
     }
@@ -259,8 +268,28 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             }
 
             @Override
-            public void removeResults(DirectPuts puts) {
-                support.removeSelected(update, keys -> resultsAmong(keys, puts));
+            public void removeResults(@Nullable DirectPuts puts) {
+                support.removeSelected(update, keys -> puts == null ? generatedAmong(keys) : resultsAmong(keys, puts));
+            }
+
+            @Override
+            public void save(List<Object> ids, boolean mayWait) {
+                List<Bytes> keys = ids.stream().map(Bytes.class::cast).toList();
+                if (support.refreshesAhead()) {
+                    return; // a restored entry would count as new
+                }
+                if (mayWait) {
+                    update.save(keys);
+                } else {
+                    update.saveInPassing(keys);
+                }
+            }
+
+            @Override
+            public void restore(Object id) {
+                if (support.restoration(update, (Bytes) id) instanceof CacheUpdate.Fill fill) {
+                    fills.put((Bytes) id, fill);
+                }
             }
 
             @Override
@@ -277,6 +306,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             public BooleanSupplier watch(Object id, long since) {
                 BooleanSupplier watch = update.watch((Bytes) id, since);
                 return () -> !support.hasDeferredInvalidations() && watch.getAsBoolean();
+            }
+
+            @Override
+            public long lockStamp() {
+                return update.lockStamp();
             }
 
             @Override
@@ -305,6 +339,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
                 }
             }
         };
+    }
+
+    @Override
+    public void requireStore() {
+        support.requireStore();
     }
 
     @Override

@@ -58,6 +58,7 @@ class ArchitectureTest {
                     "cache",
                     "SpringCache",
                     "AsyncLoadCoordinator",
+                    "ChangePredictor",
                     "ErrorPolicy",
                     "InvocationCacheView",
                     "InvocationScope",

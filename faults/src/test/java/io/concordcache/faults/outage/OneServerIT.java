@@ -33,7 +33,6 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
 
 /**
  * Two Spring Boot applications on PostgreSQL keep Spring's and Hibernate's caches on one server, with the properties of docs/deploy.md.
@@ -50,7 +49,6 @@ class OneServerIT {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @EnableCaching
-    @EnableTransactionManagement(order = 0)
     @Import(Stocks.class)
     static class Beans {}
 

@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.cache.CacheException;
+import javax.cache.event.CacheEntryListenerException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,7 @@ final class CacheChanges {
     private final CacheAccess access;
     private final PersistenceContexts contexts;
     private final CacheAccess.Update update;
+    private final SavedEntries saved;
     private final Map<Object, Removal> removals = new LinkedHashMap<>();
     private final Map<Object, Value> values = new LinkedHashMap<>();
 
@@ -82,14 +84,24 @@ final class CacheChanges {
     private boolean hasStoredUnguarded;
     private long loadedBytes;
 
+    /** The writes behind the annotations' puts began after this timestamp. */
+    private long startStamp;
+
     /** Whether the whole cache is locked, although its direct puts were not removed. */
     private boolean hasRemovedResults;
+
+    /** Whether the store has confirmed {@link #hasRemovedResults}. */
+    private boolean areResultsLocked;
+
+    /** A listener's failure on a precaution. It does not keep the method from running, so the end reports it. */
+    private @Nullable CacheEntryListenerException listenerFailure;
 
     CacheChanges(CacheTarget target, CacheAccess access, PersistenceContexts contexts) {
         this.contexts = contexts;
         this.target = target;
         this.access = access;
         this.update = access.beginUpdate();
+        this.saved = new SavedEntries(update);
     }
 
     CacheTarget target() {
@@ -137,10 +149,66 @@ final class CacheChanges {
     /** Locks the whole cache, and removes all but its direct puts. */
     void removeResults() {
         values.values().removeIf(own -> own.value() != null);
-        if (!hasRemovedResults && !removals.containsKey(ALL)) {
+        saved.forgetAll();
+        if (!areResultsLocked && !removals.containsKey(ALL)) {
             hasRemovedResults = true;
-            update.removeResults(target.directPuts());
+            update.removeResults(target.tracksOrigins() ? target.directPuts() : null);
+            areResultsLocked = true;
         }
+    }
+
+    /** Takes the precautions of one call, after saving the entries that may have to come back. */
+    void lockAhead(List<ExpectedChange> expected, boolean isInTransaction, long sequence) {
+        Map<Object, Object> keys = new LinkedHashMap<>();
+        List<Object> toSave = new ArrayList<>();
+        for (ExpectedChange change : expected) {
+            Object key = change.key();
+            if (key != null && !KeyConversions.wouldClear(target, access, key)) {
+                Object id = access.id(key);
+                saved.forget(id);
+                boolean mayBeUndone = isInTransaction || change.certainty() != ExpectedChange.Certainty.CERTAIN;
+                if (keys.put(id, key) == null && removalOf(id) == null && mayBeUndone) {
+                    toSave.add(id);
+                }
+            }
+        }
+        try {
+            saved.save(toSave, isInTransaction);
+            keys.values().forEach(key -> remove(key, Eviction.PRECAUTION, sequence));
+            if (expected.stream().anyMatch(change -> change.key() == null)) {
+                removeResults();
+            }
+        } catch (CacheEntryListenerException e) {
+            listenerFailure = e;
+        }
+    }
+
+    /** See {@link CacheTransaction#spareLaterDirectPuts}. */
+    void spareLaterDirectPuts(@Nullable Object key) {
+        if (key != null) {
+            removals.computeIfPresent(
+                    access.id(key), (id, removal) -> new Removal(key, Eviction.PRECAUTION, removal.sequence));
+        } else if (removals.remove(ALL) != null) {
+            areResultsLocked = false;
+            removeResults();
+        }
+    }
+
+    /** See {@link CacheTransaction#restartAt}. */
+    void restart() {
+        startStamp = update.lockStamp();
+    }
+
+    void markUnchanged(Object key, SavedEntries.When when) {
+        saved.markUnchanged(access.id(key), when);
+    }
+
+    void dropValue(Object key) {
+        values.computeIfPresent(access.id(key), (id, own) -> own instanceof GuardedPut ? null : own);
+    }
+
+    void dropValues() {
+        values.values().removeIf(own -> !(own instanceof StoredPut));
     }
 
     /** Notices the direct puts of other threads. */
@@ -177,6 +245,9 @@ final class CacheChanges {
         if (key == null) {
             values.clear();
             removals.clear();
+            saved.forgetAll();
+        } else if (!kind.isReservation()) {
+            saved.forget(id);
         }
         boolean isReserved = before != null && before.kind.isReservation() && !hadValue;
         removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence)); // in case the store fails
@@ -191,6 +262,8 @@ final class CacheChanges {
             var _ = remove(key, Eviction.ANY_TIME, sequence);
         } else {
             values.remove(id);
+            saved.forget(id);
+            target.forgetDirectPut(access, key);
             removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
             update.renew();
         }
@@ -203,7 +276,12 @@ final class CacheChanges {
         Object prepared = prepare.apply(value);
         if (prepared != null) {
             target.recordResult(access, key, value);
-            values.put(id, new GuardedPut(new PendingValue(prepared, origin, access, contexts), stamp, prepare));
+            values.put(
+                    id,
+                    new GuardedPut(
+                            new PendingValue(prepared, origin, access, contexts),
+                            Math.max(stamp, startStamp),
+                            prepare));
         }
     }
 
@@ -223,6 +301,7 @@ final class CacheChanges {
 
     private void keepStored(Object id) {
         values.put(id, new StoredPut());
+        saved.forget(id);
         update.keep(id);
     }
 
@@ -328,7 +407,11 @@ final class CacheChanges {
         if (isCommitted) {
             values.forEach((id, own) -> optionally(() -> fill(id, own)));
         }
+        saved.restore(isCommitted);
         update.end(this::warnOfRejection);
+        if (listenerFailure != null) {
+            throw listenerFailure;
+        }
     }
 
     /** Leaves the lock to expire. Without one, removes the keys again. */

@@ -65,6 +65,7 @@ public abstract class CacheTarget {
     private final AtomicBoolean hasWarned;
 
     private volatile boolean hasDirectPuts;
+    private volatile boolean isResolvedForResults;
 
     /** Null until its first use. */
     private volatile @Nullable DirectPutTracker directPuts;
@@ -121,10 +122,50 @@ public abstract class CacheTarget {
     /** Returns false if no method of this application stores results in the cache, so that all entries may be direct puts. Never fails. */
     final boolean mayHoldResults() {
         try {
-            return !tracksOrigins() || Objects.equals(open(CacheAccess::holdsMethodResults), true);
+            return !tracksOrigins()
+                    || isResolvedForResults
+                    || Objects.equals(open(CacheAccess::holdsMethodResults), true);
         } catch (RuntimeException e) {
             return true;
         }
+    }
+
+    /** Records that a resolver has chosen this cache, so that the methods which store results in it may not have been called yet. */
+    public final void expectResults() {
+        isResolvedForResults = true;
+    }
+
+    /** Returns whether a precaution may remove the key, or some entries if it is null. Never fails. */
+    final boolean mayBeResult(@Nullable Object key) {
+        if (key == null || !tracksOrigins()) {
+            return mayHoldResults();
+        }
+        try {
+            return !Objects.equals(
+                    open(access -> directPuts().isResult(access.hash(key))
+                            || (mayHoldResults() && !isDirectPut(access, access.id(key)))),
+                    false);
+        } catch (RuntimeException e) {
+            return !hasDirectPuts || !CacheFailures.isOutage(e);
+        }
+    }
+
+    /** Returns false for the caches of other providers. Never fails. */
+    public final boolean hasSoftLocks() {
+        try {
+            return tracksOrigins()
+                    || !Objects.equals(open(access -> access.beginUpdate().hasLock()), false);
+        } catch (RuntimeException e) {
+            return true;
+        }
+    }
+
+    /** See {@link CacheAccess#requireStore}. */
+    final void requireStore() {
+        var _ = open(access -> {
+            access.requireStore();
+            return true;
+        });
     }
 
     /** Precedes the storing of a value that can be loaded again. */
@@ -216,7 +257,6 @@ public abstract class CacheTarget {
             forgetDirectPut(access, key);
             Object prepared = prepare(access, key, value);
             if (prepared != null) {
-                recordResult(access, key, value);
                 return put.test(access, prepared);
             }
             if (access.writesThrough()) {
@@ -232,7 +272,11 @@ public abstract class CacheTarget {
      * @return null, with one warning, if the cache would accept the entry, but a hit could differ from it
      */
     public final @Nullable Object prepare(CacheAccess access, Object key, Object value) {
-        return access.prepare(key, value, this::warnOfUncacheable);
+        Object prepared = access.prepare(key, value, this::warnOfUncacheable);
+        if (prepared != null) {
+            recordResult(access, key, value);
+        }
+        return prepared;
     }
 
     /** Like {@link #prepare}, and removes the old value if the refreshed one cannot replace it. */

@@ -3,6 +3,7 @@ package io.concordcache.transactions;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ReadMark;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,13 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
@@ -34,18 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CacheTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(CacheTransaction.class);
-
-    /** A lock is renewed when it is older than 10 s, and expires after 30 s. */
-    private static final long RENEWAL_SECONDS = 11;
-
-    /** About ten minutes, so that a transaction that never ends does not keep its keys uncached. */
-    private static final int MAX_RENEWALS = 55;
-
-    private static final Executor RENEWALS = new OffloadExecutor(64, Duration.ZERO, task -> {
-        Thread thread = new Thread(task, "jcache-transactions-renewal");
-        thread.setDaemon(true);
-        return thread;
-    });
 
     /** What a transaction may do to its database. */
     public enum Mode {
@@ -67,7 +57,6 @@ public final class CacheTransaction {
     /** The transaction's own view of a key; the value is null for a miss. */
     public record Lookup(@Nullable Object value) {}
 
-    private final ReadMark began;
     private final Duration snapshotAge;
     private final Mode mode;
     private final PersistenceContexts contexts;
@@ -77,10 +66,15 @@ public final class CacheTransaction {
     /** The changes that the store has not confirmed. The transaction bypasses their caches. */
     private final Set<TargetKey> unconfirmed = new LinkedHashSet<>();
 
+    /** The caches whose results are outdated if the transaction commits. It bypasses them too. */
+    private final Set<CacheTarget> outdated = new HashSet<>();
+
     private final Set<String> bypassed = new HashSet<>();
     private final Set<TargetKey> reported = new HashSet<>();
     private final AtomicLong sequence = new AtomicLong();
     private final CompletableFuture<Boolean> completed = new CompletableFuture<>();
+    private final LockRenewer renewer = new LockRenewer(completed, this::renew);
+    private volatile ReadMark began;
     private volatile State state = State.ACTIVE;
     private volatile boolean isEmpty = true;
     private boolean isInDoubt;
@@ -135,6 +129,12 @@ public final class CacheTransaction {
         return completed;
     }
 
+    /** Declares that the writes which it stands for have not begun yet. */
+    void restartAt(ReadMark mark) {
+        began = mark;
+        runLocked(() -> caches.values().forEach(CacheChanges::restart));
+    }
+
     /** Returns the age of the oldest data that the transaction may see. */
     long sourceAgeNanos() {
         return Math.max(System.nanoTime() - began.nanos(), TimeUnit.NANOSECONDS.convert(snapshotAge));
@@ -167,48 +167,126 @@ public final class CacheTransaction {
         return change(target, key, (changes, access) -> changes.evict(key, kind, sequence.get()));
     }
 
-    /** Like {@link #evict} with {@link Eviction#RESERVATION}, but never fails: the change itself will. */
+    /** Like {@link #evict} with {@link Eviction#RESERVATION}, for the key of an annotation. */
+    void lock(CacheTarget target, @Nullable Object key) {
+        target.applyAnnotation(key, () -> evict(target, key, Eviction.RESERVATION), () -> lock(target, null));
+    }
+
+    /** Like {@link #lock}, but never fails: the change itself will. */
     public void reserve(CacheTarget target, @Nullable Object key) {
-        reserve(target, key, Eviction.RESERVATION);
+        quietly(target, key, () -> lock(target, key));
     }
 
-    /** Like {@link #reserve}, for a change that may never follow, so that direct puts stay. Returns false if nothing needs a lock. */
-    boolean reserveResults(CacheTarget target, @Nullable Object key) {
-        try {
-            if (target.hasDirectPuts() && key == null) {
-                return Objects.equals(target.open(access -> locked(() -> removeResults(target, access))), true);
-            }
-            if (target.hasDirectPuts()
-                    && key != null
-                    && Objects.equals(target.open(access -> target.isDirectPut(access, access.id(key))), true)) {
-                return false;
-            }
-        } catch (RuntimeException e) {
-            LOG.debug("A transaction proceeds without a soft lock", e);
-            return false;
+    /** Like {@link #lock}, for a change that may never follow. The key must be that of a result; for all entries, the direct puts stay. */
+    void lockResults(CacheTarget target, @Nullable Object key) {
+        if (key != null || !target.hasSoftLocks()) {
+            target.applyAnnotation(
+                    key, () -> evict(target, key, Eviction.PRECAUTION), () -> reserveResults(target, null));
+        } else if (target.hasDirectPuts()) { // a failure is not deferred, because a clear would remove them too
+            var _ = target.open(access -> locked(() -> !hasEnded() && removeResults(changesOf(target, access))));
+        } else {
+            var _ = change(target, null, (changes, access) -> removeResults(changes));
         }
-        reserve(target, key, Eviction.PRECAUTION);
-        return true;
     }
 
-    /** A failure is not retried, because a deferred clear would remove the direct puts too. */
-    private boolean removeResults(CacheTarget target, CacheAccess access) {
-        if (hasEnded() || !access.holdsMethodResults()) {
-            return false;
-        }
+    private boolean removeResults(CacheChanges changes) {
         countChange();
-        changesOf(target, access).removeResults();
+        changes.removeResults();
         return true;
     }
 
-    private void reserve(CacheTarget target, @Nullable Object key, Eviction kind) {
-        Runnable clear = kind == Eviction.PRECAUTION ? () -> reserveResults(target, null) : () -> reserve(target, null);
+    /** Like {@link #lockResults}, for any key. Never fails. */
+    void reserveResults(CacheTarget target, @Nullable Object key) {
+        if (target.mayBeResult(key)) {
+            quietly(target, key, () -> lockResults(target, key));
+        }
+    }
+
+    /** Like {@link #reserveResults} for all entries, unless the transaction rolls back. */
+    void reserveResultsAtCommit(CacheTarget target) {
+        runLocked(() -> {
+            isEmpty = false;
+            outdated.add(target);
+            bypassed.add(target.name());
+        });
+    }
+
+    private void quietly(CacheTarget target, @Nullable Object key, Runnable locking) {
         try {
-            target.applyAnnotation(key, () -> evict(target, key, kind), clear);
+            locking.run();
         } catch (RuntimeException e) {
             runLocked(() -> reported.remove(new TargetKey(target, key)));
             LOG.debug("A transaction proceeds without a soft lock", e);
         }
+    }
+
+    /** Makes the round trips of {@link #lockResults} for all caches at once. Never fails: that method repeats what is missing. */
+    void lockConcurrently(List<ExpectedChange> expected, boolean isInTransaction) {
+        runLocked(() -> {
+            Set<CacheChanges> known = Set.copyOf(caches.values());
+            Map<CacheChanges, List<ExpectedChange>> byCache = new LinkedHashMap<>();
+            for (ExpectedChange each : hasEnded() ? List.<ExpectedChange>of() : expected) {
+                countChange();
+                CacheTarget target = each.target();
+                attempt(() -> target.open(
+                        access -> byCache.computeIfAbsent(changesOf(target, access), changes -> new ArrayList<>())
+                                .add(each)));
+            }
+            Set<CacheChanges> closed = ConcurrentHashMap.newKeySet();
+            Concurrently.forEach(
+                    List.copyOf(byCache.entrySet()),
+                    cache -> attempt(() -> {
+                        try {
+                            cache.getKey().lockAhead(cache.getValue(), isInTransaction, sequence.get());
+                        } catch (IllegalStateException e) {
+                            closed.add(cache.getKey());
+                        }
+                    }));
+            closed.removeAll(known);
+            caches.values().removeAll(closed); // their end would remove the values of the reopened caches
+        });
+    }
+
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            LOG.debug("A step for a soft lock has failed", e);
+        }
+    }
+
+    /** Turns an eviction into a precaution, so that the end of the transaction leaves the direct puts that follow it. */
+    void spareLaterDirectPuts(CacheTarget target, @Nullable Object key) {
+        forChangesIn(target, changes -> changes.spareLaterDirectPuts(key));
+    }
+
+    /** Lets an entry that a precaution has removed come back at the end. Does nothing for all entries. */
+    void restore(CacheTarget target, @Nullable Object key, SavedEntries.When when) {
+        if (key != null) {
+            forChangesIn(target, changes -> changes.markUnchanged(key, when));
+        }
+    }
+
+    /** Keeps the value of an annotation's put from being stored. */
+    void dropValue(CacheTarget target, @Nullable Object key) {
+        if (key != null) {
+            forChangesIn(target, changes -> changes.dropValue(key));
+        }
+    }
+
+    /** Keeps all values from being stored. */
+    void dropValues() {
+        runLocked(() -> caches.values().forEach(CacheChanges::dropValues));
+    }
+
+    private void forChangesIn(CacheTarget target, Consumer<CacheChanges> step) {
+        runLocked(() -> caches.values().stream()
+                .filter(changes -> changes.target().name().equals(target.name()))
+                .forEach(changes -> attempt(() -> step.accept(changes)))); // a key that cannot be stored has no entry
+    }
+
+    boolean hasChangesIn(CacheTarget target) {
+        return locked(() -> changesIn(target).stream().anyMatch(CacheChanges::hasRemovals));
     }
 
     /** Removes now, and stores the {@linkplain PendingValue value} after the commit, unless somebody else has changed the key since the transaction began. */
@@ -259,13 +337,19 @@ public final class CacheTransaction {
                 .toList();
     }
 
-    /** Takes over the lock that a committing transaction has in a cache, with its values, so that the two do not refuse each other's. */
-    void adopt(CacheTransaction from, CacheTarget target) {
-        runLocked(() -> from.runLocked(() -> from.caches
-                .entrySet()
-                .removeIf(each -> each.getValue().target().equals(target)
-                        && each.getValue().hasRemovals()
-                        && caches.putIfAbsent(each.getKey(), each.getValue()) == null)));
+    /** Takes over the locks that another transaction has in some caches, with its values, so that the two do not refuse each other's. */
+    void adopt(CacheTransaction from, Predicate<CacheTarget> isAdopted) {
+        runLocked(() -> from.runLocked(() -> {
+            if (from.caches
+                    .entrySet()
+                    .removeIf(each -> isAdopted.test(each.getValue().target())
+                            && each.getValue().hasRemovals()
+                            && caches.putIfAbsent(each.getKey(), each.getValue()) == null)) {
+                isEmpty = false;
+                countChange();
+                sequence.accumulateAndGet(from.sequence(), Math::max);
+            }
+        }));
     }
 
     private boolean change(CacheTarget target, @Nullable Object key, BiPredicate<CacheChanges, CacheAccess> change) {
@@ -284,7 +368,15 @@ public final class CacheTransaction {
             try {
                 Boolean result = target.change(key, access -> {
                     opened.set(access);
-                    return change.test(changesOf(target, access), access);
+                    boolean isNew = !caches.containsKey(access.cache());
+                    try {
+                        return change.test(changesOf(target, access), access);
+                    } catch (IllegalStateException e) {
+                        if (isNew) { // it is closed, and its end would remove the value from the reopened cache
+                            caches.remove(access.cache());
+                        }
+                        throw e;
+                    }
                 });
                 if (result == null) {
                     addUnconfirmed(slot); // the cache may be created before the commit
@@ -306,7 +398,7 @@ public final class CacheTransaction {
 
     private void countChange() {
         if (sequence.incrementAndGet() == 1) {
-            renewLater(MAX_RENEWALS);
+            renewer.start();
         }
     }
 
@@ -327,9 +419,7 @@ public final class CacheTransaction {
     }
 
     void discardLoads(CacheTarget target, @Nullable Object key) {
-        runLocked(() -> caches.values().stream()
-                .filter(changes -> changes.target().name().equals(target.name()))
-                .forEach(changes -> changes.discardLoads(key)));
+        forChangesIn(target, changes -> changes.discardLoads(key));
     }
 
     /** Follows a rollback to the savepoint with this {@link #sequence}. */
@@ -346,31 +436,17 @@ public final class CacheTransaction {
     /** Makes sure that the locks are held during the commit, as far as the store is available. Never fails. */
     void prepare() {
         runLocked(() -> List.copyOf(unconfirmed).forEach(slot -> reserve(slot.target(), slot.key())));
+        runLocked(() -> outdated.forEach(target -> reserveResults(target, null)));
         renew();
     }
 
-    private void renewLater(int times) {
-        var _ = completed.copy().orTimeout(RENEWAL_SECONDS, TimeUnit.SECONDS).exceptionally(timeout -> {
-            RENEWALS.execute(() -> {
-                renew();
-                if (times > 1) {
-                    renewLater(times - 1);
-                }
-            });
-            return false;
-        });
+    /** See {@link LockRenewer#renewWhile}. */
+    void renewWhile(BooleanSupplier isRunning) {
+        renewer.renewWhile(isRunning);
     }
 
     void renew() {
-        runLocked(() -> {
-            for (CacheChanges changes : caches.values()) {
-                try {
-                    changes.renew();
-                } catch (RuntimeException e) {
-                    LOG.debug("A transaction proceeds without renewing its soft lock", e);
-                }
-            }
-        });
+        runLocked(() -> caches.values().forEach(changes -> attempt(changes::renew)));
     }
 
     /** Leaves the locks to expire, because the database may still commit. After the end, removes and locks the keys again. Never fails. */
@@ -402,6 +478,9 @@ public final class CacheTransaction {
             if (hasEnded()) {
                 return null;
             }
+            if (isCommitted) { // in case the commit was not announced
+                outdated.forEach(target -> reserveResults(target, null));
+            }
             state = isCommitted ? State.COMMITTED : State.ROLLED_BACK;
             if (isEmpty) {
                 return null;
@@ -423,22 +502,40 @@ public final class CacheTransaction {
                 && caches.values().stream().noneMatch(CacheChanges::hasStoredUnguarded);
     }
 
-    private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {
-        Map<TargetKey, RuntimeException> failures = new LinkedHashMap<>();
-        for (CacheChanges changes : caches.values()) {
-            if (!isCommitted) {
-                changes.unguardedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
-            }
+    /** Returns the failures. The values of a database transaction stay on its thread, because they may be its entities. */
+    private Map<CacheChanges, RuntimeException> release(boolean isCommitted) {
+        Map<CacheChanges, RuntimeException> failures = new ConcurrentHashMap<>();
+        Consumer<CacheChanges> release = changes -> {
             try {
                 if (isInDoubt) {
                     changes.abandon();
                 } else {
                     changes.release(isCommitted);
                 }
-            } catch (CacheEntryListenerException e) {
+            } catch (RuntimeException e) {
+                failures.put(changes, e);
+            }
+        };
+        if (mode == Mode.COMMITTED) {
+            Concurrently.forEach(List.copyOf(caches.values()), release);
+        } else {
+            caches.values().forEach(release);
+        }
+        return failures;
+    }
+
+    private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {
+        Map<CacheChanges, RuntimeException> unreleased = release(isCommitted);
+        Map<TargetKey, RuntimeException> failures = new LinkedHashMap<>();
+        for (CacheChanges changes : caches.values()) {
+            if (!isCommitted) {
+                changes.unguardedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
+            }
+            RuntimeException e = unreleased.get(changes);
+            if (e instanceof CacheEntryListenerException) {
                 List<@Nullable Object> keys = changes.removedKeys();
                 failures.put(new TargetKey(changes.target(), keys.isEmpty() ? null : keys.get(0)), e);
-            } catch (RuntimeException e) {
+            } else if (e != null) {
                 // The removals succeed, for example in a reopened cache, or are deferred.
                 changes.removedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
             }

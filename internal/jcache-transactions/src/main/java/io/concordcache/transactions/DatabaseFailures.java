@@ -28,8 +28,13 @@ public final class DatabaseFailures {
         return contains(all, HEURISTIC) || all.stream().anyMatch(CacheFailures::isCommitOutcomeUnknown);
     }
 
+    /** Returns whether a statement or commit was sent, and may still take effect. */
+    static boolean mayStillCommit(Throwable failure) {
+        return isOutcomeUnknown(failure) && !isConnectFailure(failure);
+    }
+
     /** Returns whether the database could not be reached, so that no statement was sent. */
-    static boolean isConnectFailure(Throwable failure) {
+    private static boolean isConnectFailure(Throwable failure) {
         List<Throwable> all = related(failure);
         return contains(all, NOT_CONNECTED)
                 || all.stream()

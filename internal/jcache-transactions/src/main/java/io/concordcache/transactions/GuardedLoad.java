@@ -165,7 +165,6 @@ public final class GuardedLoad {
         if (prepared == null) {
             return false;
         }
-        request.target.recordResult(access, request.key, value);
         long stamp = backdatedStamp();
         boolean isBackdated = stamp != sourceStamp;
         CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;

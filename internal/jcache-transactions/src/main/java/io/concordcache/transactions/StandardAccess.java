@@ -71,16 +71,15 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
 
     @Override
     public Load beginLoad(Object key, long stamp) {
-        return beginReload(key);
+        return unguardedLoad(key);
     }
 
     @Override
     public Load beginReadThrough(Object key, long stamp) {
-        return beginReload(key);
+        return unguardedLoad(key);
     }
 
-    @Override
-    public Load beginReload(Object key) {
+    private Load unguardedLoad(Object key) {
         return new Load(value -> () -> CacheTarget.of(cache).put(key, value), () -> true);
     }
 
@@ -108,7 +107,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
             }
 
             @Override
-            public void removeResults(DirectPuts puts) {
+            public void removeResults(@Nullable DirectPuts puts) {
                 // they cannot be told from direct puts
             }
 

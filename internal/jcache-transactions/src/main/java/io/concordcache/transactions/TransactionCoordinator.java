@@ -10,13 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the transactions of one application with the annotated calls in which they run. Thread-safe; call it on the transaction's thread. */
 public final class TransactionCoordinator {
-    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
-
     private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
 
     /** Finding it reads the class path, which must happen at startup rather than on an event loop. */
@@ -50,38 +46,36 @@ public final class TransactionCoordinator {
         return new ReadMark(concord, managers);
     }
 
-    /** Returns a transaction that no call observes. */
-    public CacheTransaction create(CacheTransaction.Mode mode) {
-        return new CacheTransaction(mark(), snapshotAge, mode, contexts);
-    }
-
     /** Returns the state for a database transaction that has begun. The caller must complete it. */
     public CacheTransaction begin(CacheTransaction.Mode mode) {
+        return begin(mode, null);
+    }
+
+    /** Like {@link #begin(CacheTransaction.Mode)}, for a transaction that may be named after the method that declares it. */
+    public CacheTransaction begin(CacheTransaction.Mode mode, @Nullable String name) {
+        CacheTransaction begun = new CacheTransaction(mark(), snapshotAge, mode, contexts);
         Frame top = running.get();
-        if (top == null || mode == CacheTransaction.Mode.READ_ONLY) {
-            return create(mode);
+        if (top != null && mode != CacheTransaction.Mode.READ_ONLY) {
+            top.call.afterBegin(begun, name);
+            forEachCall(AnnotatedCall::afterAnyBegin);
         }
-        CacheTransaction begun = Objects.requireNonNullElseGet(top.call.takeUpcoming(), () -> create(mode));
-        top.call.setCommitting(null);
-        forEachCall(call -> call.afterBegin(begun));
         return begun;
     }
 
-    /** Locks all that the commit of a read-write transaction makes stale. Blocks, and never fails. */
-    public void beforeCommit(CacheTransaction transaction, @Nullable String name) {
+    /** Makes sure that all which the commit of a read-write transaction makes stale is locked. Blocks, and never fails. */
+    public void beforeCommit(CacheTransaction transaction) {
         transaction.inspectEntities();
         Frame top = running.get();
         if (top != null) {
             top.call.setCommitting(transaction);
         }
-        forEachCall(call -> {
-            try {
-                call.beforeCommit(transaction, name);
-            } catch (RuntimeException e) {
-                LOG.debug("The keys of a call are not known before its commit", e); // the call reports it
-            }
-        });
+        forEachCall(call -> call.beforeCommit(transaction));
         transaction.prepare();
+    }
+
+    /** Precedes work that the rollback of this transaction would not undo. Blocks, and never fails. */
+    public void beforeSuspension(CacheTransaction transaction) {
+        forEachCall(call -> call.beforeSuspension(transaction));
     }
 
     /** Follows a failed commit that the database may still complete, before or after the transaction is completed. Blocks, and never fails. */
@@ -95,8 +89,8 @@ public final class TransactionCoordinator {
         forEachCall(AnnotatedCall::afterSilentRollback);
     }
 
-    public void afterRollback(@Nullable String name) {
-        forEachCall(call -> call.afterRollback(name));
+    public void afterRollback(CacheTransaction transaction) {
+        forEachCall(call -> call.afterRollback(transaction));
     }
 
     /** Runs a direct put that takes effect at once, and returns whether it stored its value. No earlier lock of this thread undoes it. */
@@ -108,10 +102,6 @@ public final class TransactionCoordinator {
             guarded = holder == null ? inner : () -> holder.storeNow(target, key, inner);
         }
         return guarded.getAsBoolean();
-    }
-
-    public void afterPut(CacheTarget target, Object key) {
-        forEachCall(call -> call.afterPut(target, key));
     }
 
     private void forEachCall(Consumer<AnnotatedCall> action) {

@@ -24,6 +24,11 @@ public interface AnnotatedMethods {
 
     void evictEarly(Object key, Runnable body);
 
+    /** Has {@code noEvictFor = SecurityException.class}. */
+    void evictUnlessForbidden(Object key, Runnable body);
+
+    CompletableFuture<Object> evictLater(Object key, Supplier<CompletableFuture<Object>> body);
+
     void clear(Runnable body);
 
     Object transactionalPut(Object key, Object value, Runnable body);

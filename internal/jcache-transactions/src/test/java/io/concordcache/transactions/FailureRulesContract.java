@@ -135,14 +135,13 @@ public abstract class FailureRulesContract extends ValueRulesContract {
     }
 
     @Test
-    public void aStatementThatIsRefusedOrNeverSentEvictsNothing() {
-        String key = newKey();
-        read(key, "old");
+    public void aStatementThatIsRefusedOrNeverSentReleasesTheKey() {
         for (SQLException cause : List.of(
                 new SQLException("duplicate key", "23505"),
                 new SQLException("no server", "08000", new ConnectException()))) {
+            String key = newKey();
             assertThatThrownBy(() -> methods.evict(key, throwing(cause))).hasCause(cause);
-            assertThat(read(key)).isEqualTo("old");
+            assertThat(List.of(read(key, "old"), read(key))).containsOnly("old");
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * The rules for annotated methods in transactions. Each call must return what it could return without a cache. This class tests what others see and
  * when. It inherits the other topics, so that all share one running application.
  */
-public abstract class TransactionRulesContract extends FailureRulesContract {
+public abstract class TransactionRulesContract extends LockAheadContract {
     protected TransactionRulesContract(StoreRole role) {
         super(role);
     }
@@ -63,24 +62,11 @@ public abstract class TransactionRulesContract extends FailureRulesContract {
         });
     }
 
-    /** Takes the least of several counts, because lease renewals are commands too. Counts only those for the home shard. */
-    private long commandsOf(Runnable before, Runnable work) {
-        return LongStream.range(0, 5)
-                .map(attempt -> {
-                    before.run();
-                    long start = manager.store().metrics().commit().commands();
-                    work.run();
-                    return manager.store().metrics().commit().commands() - start;
-                })
-                .min()
-                .orElseThrow();
-    }
-
     @Test
     public void oneAnnotatedWriteCostsTwoReplicatedWrites() {
         writers().forEach((name, write) -> {
             String key = newKey();
-            int limit = name.equals("early evict around a transaction") ? 3 : 2; // one precedes the transaction
+            int limit = name.contains("clear") || name.contains("result") ? 3 : 2; // one shows that the store is up
 
             assertThat(commandsOf(() -> read(key), () -> write.accept(key, NOTHING)))
                     .as(name)

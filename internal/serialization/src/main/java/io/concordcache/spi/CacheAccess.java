@@ -3,6 +3,7 @@ package io.concordcache.spi;
 import io.concordcache.raft.marshal.inspect.ValueType;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,8 +60,22 @@ public interface CacheAccess {
         /** Removes a key, or all if it is null, until {@link #end}. Returns whether there was an entry. */
         boolean remove(@Nullable Object key);
 
-        /** Like {@link #remove} for all keys, but leaves the direct puts in place. */
-        void removeResults(DirectPuts puts);
+        /**
+         * Like {@link #remove} for all keys, but leaves the direct puts in place.
+         *
+         * @param puts null if they are the entries whose keys are no {@link javax.cache.annotation.GeneratedCacheKey}s
+         */
+        void removeResults(@Nullable DirectPuts puts);
+
+        /**
+         * Reads the entries with these {@link CacheAccess#id}s before they are removed.
+         *
+         * @param mayWait whether that may cost a round trip; otherwise it may miss an entry
+         */
+        default void save(List<Object> ids, boolean mayWait) {}
+
+        /** Like {@link #fill}, with a {@linkplain #save saved} entry. */
+        default void restore(Object id) {}
 
         /** Leaves the entry with this {@link CacheAccess#id} in place, unless it is removed again. */
         void keep(Object id);
@@ -73,6 +88,11 @@ public interface CacheAccess {
 
         /** Returns whether the provider has soft locks, without which it cannot tell a clear of this update from the writes of others. */
         boolean hasLock();
+
+        /** Returns the timestamp of the last lock, for a value whose source is written from now on; 0 if it is not known. */
+        default long lockStamp() {
+            return 0;
+        }
 
         /** Extends the lock if it would expire soon. */
         void renew();
@@ -179,9 +199,6 @@ public interface CacheAccess {
     /** Begins a load that calls no writer, as read-through does. */
     Load beginReadThrough(Object key, long stamp);
 
-    /** Begins a load that replaces the present entry. */
-    Load beginReload(Object key);
-
     /** Returns whether the cache has refresh-ahead, but no loader for it. Does not block. */
     boolean needsRefreshes();
 
@@ -190,6 +207,9 @@ public interface CacheAccess {
     Refresh claimRefresh(Object key);
 
     Update beginUpdate();
+
+    /** Fails like a write unless the store takes writes. Changes no entry. */
+    default void requireStore() {}
 
     /** Removes a key, or all if it is null, without calling a writer; does nothing if that is impossible. */
     void invalidate(@Nullable Object key);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.annotations.MethodKey;
+import io.concordcache.jcache.ConcordCacheManager;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -296,10 +297,10 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void putBeforeTheCallStaysWhenTheCallFails() {
+    void putBeforeTheCallStaysAfterAFailureOnlyWithoutSoftLocks() {
         Shop.Prices prices = start(Shop.Prices.class);
         assertThat(thrownBy(() -> prices.setFirst("tea", "3.50"))).isInstanceOf(IOException.class);
-        assertThat(shop.get(key("tea"))).isEqualTo("3.50");
+        assertThat(shop.get(key("tea"))).isEqualTo(manager instanceof ConcordCacheManager ? null : "3.50");
     }
 
     @Test
@@ -353,19 +354,20 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void anExceptionPreventsTheRemovalUnlessItIsListed() {
+    void onlyNoEvictForKeepsAnEntryAfterAnException() {
         Shop.Prices prices = start(Shop.Prices.class);
         prices.price("tea");
-        assertThat(thrownBy(() -> prices.removeOrThrow("tea", new IOException("1"))))
+        assertThat(thrownBy(() -> prices.removeFor("tea", new FileNotFoundException("1"))))
                 .hasMessage("1");
-        assertThat(thrownBy(() -> prices.removeFor("tea", new FileNotFoundException("2"))))
-                .hasMessage("2");
-        assertThat(thrownBy(() -> prices.removeFor("tea", new NumberFormatException("3"))))
-                .hasMessage("3");
         assertThat(shop.containsKey(key("tea"))).isTrue();
-        assertThat(thrownBy(() -> prices.removeFor("tea", new IllegalStateException("4"))))
-                .hasMessage("4");
+        assertThat(thrownBy(() -> prices.removeOrThrow("tea", new IOException("2"))))
+                .hasMessage("2");
         assertThat(shop.containsKey(key("tea"))).isFalse();
+        for (Exception thrown : List.of(new NumberFormatException("unlisted"), new IllegalStateException("listed"))) {
+            prices.price("tea");
+            assertThat(thrownBy(() -> prices.removeFor("tea", thrown))).isSameAs(thrown);
+            assertThat(shop.containsKey(key("tea"))).isFalse();
+        }
     }
 
     @Test
@@ -385,7 +387,8 @@ abstract class AnnotationsContract {
         prices.price("tea");
         assertThat(thrownBy(() -> prices.removeAllFor(new IllegalStateException("1"))))
                 .hasMessage("1");
-        assertThat(shop.containsKey(key("tea"))).isTrue();
+        assertThat(shop.containsKey(key("tea"))).isFalse();
+        prices.price("tea");
         assertThat(thrownBy(() -> prices.removeAllFor(new IOException("2")))).hasMessage("2");
         assertThat(shop.containsKey(key("tea"))).isFalse();
         prices.price("tea");
@@ -575,7 +578,7 @@ abstract class AnnotationsContract {
         Shop.Later later = start(Shop.Later.class);
         shop.put(key("k"), "old");
         CompletionStage<String> removal = later.remove("k");
-        assertThat(shop.containsKey(key("k"))).isTrue();
+        shop.put(key("k"), "old again");
         later.last().complete("");
         assertThat(removal.toCompletableFuture()).succeedsWithin(SOON);
         assertThat(shop.containsKey(key("k"))).isFalse();

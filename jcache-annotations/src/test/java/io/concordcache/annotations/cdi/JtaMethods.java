@@ -72,6 +72,18 @@ public class JtaMethods implements AnnotatedMethods {
     }
 
     @Override
+    @CacheRemove(noEvictFor = SecurityException.class)
+    public void evictUnlessForbidden(@CacheKey Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @CacheRemove
+    public CompletableFuture<Object> evictLater(@CacheKey Object key, Supplier<CompletableFuture<Object>> body) {
+        return body.get();
+    }
+
+    @Override
     @CacheRemoveAll
     public void clear(Runnable body) {
         body.run();

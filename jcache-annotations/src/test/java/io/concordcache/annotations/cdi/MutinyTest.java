@@ -2,6 +2,7 @@ package io.concordcache.annotations.cdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.StoreRole;
@@ -17,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +92,7 @@ class MutinyTest {
             AtomicInteger runs = new AtomicInteger();
             Uni<String> price = methods.get(key, () -> item("run " + runs.incrementAndGet()));
             Uni<String> removal = methods.remove(key, () -> item(null));
+            result(removal);
             assertThat(runs).hasValue(0);
             for (int i = 1; i <= 3; i++) {
                 assertThat(result(price)).isEqualTo("run " + i);
@@ -129,7 +132,7 @@ class MutinyTest {
             };
             read("old");
             CompletableFuture<String> done = uni.subscribeAsCompletionStage();
-            assertThat(read("unused")).isEqualTo("old");
+            assertThat(List.of(read("locked"), read("still locked"))).containsExactly("locked", "still locked");
             work.complete(change);
             assertThat(done).succeedsWithin(WAIT).isEqualTo(change);
             assertThat(read("new")).isEqualTo(change.equals("put") || change.equals("reload") ? change : "new");
@@ -139,6 +142,16 @@ class MutinyTest {
         void aMethodThatHasDoneItsWorkInvalidatesWithoutASubscriber() {
             read("old");
             var _ = methods.remove(key, () -> item("done"));
+            assertThat(read("new")).isEqualTo("new");
+            await().until(() -> read("new").equals(read("not a hit")));
+        }
+
+        @Test
+        void aLaterSubscriptionStoresNoValue() {
+            Uni<String> written = methods.put(key, "old", () -> item("done"));
+            result(written);
+            result(methods.put(key, "new", () -> item("done")));
+            result(written);
             assertThat(read("new")).isEqualTo("new");
         }
 
@@ -153,19 +166,16 @@ class MutinyTest {
         }
 
         @Test
-        void onlyAListedFailureRemoves() {
-            read("old");
+        void aFailureRemoves() {
             Uni<String> failed = Uni.createFrom().failure(new IllegalStateException());
-            assertThatThrownBy(() -> result(methods.remove(key, () -> failed)))
-                    .isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() ->
-                            result(methods.removeMany(key, failed::toMulti).toUni()))
-                    .isInstanceOf(IllegalStateException.class);
-            assertThat(read("new")).isEqualTo("old");
-            assertThatThrownBy(() ->
-                            result(methods.remove(key, () -> Uni.createFrom().failure(new IOException()))))
-                    .hasCauseInstanceOf(IOException.class);
-            assertThat(read("new")).isEqualTo("new");
+            for (Supplier<Uni<String>> removal : List.<Supplier<Uni<String>>>of(
+                    () -> methods.remove(key, () -> failed),
+                    () -> methods.removeMany(key, failed::toMulti).toUni())) {
+                newKey();
+                read("old");
+                assertThatThrownBy(() -> result(removal.get())).isInstanceOf(IllegalStateException.class);
+                assertThat(List.of(read("new"), read("not a hit"))).containsOnly("new");
+            }
         }
 
         @Test

@@ -309,6 +309,15 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         suspended.expectLoader();
     }
 
+    /** Reads linearizably without waiting for a server. A key that the near cache lacks is not added to it, since its next write would have to wait for that. */
+    CompletableFuture<List<@Nullable Entry>> getAllInBackground(List<Bytes> keys) {
+        if (!keys.stream().allMatch(reader::isLocal)) {
+            return CompletableFuture.supplyAsync(
+                    () -> getAll(keys, ReadLevel.LINEARIZABLE), Thread::startVirtualThread);
+        }
+        return CompletableFuture.completedFuture(getAllCached(keys, ReadLevel.LINEARIZABLE));
+    }
+
     /** See {@link ReadDeadline#check}. */
     void checkReadDeadline() {
         try {
@@ -391,8 +400,12 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
 
     /** Like {@link #getAll}, through the near cache. */
     List<@Nullable Entry> getAllCached(List<Bytes> keys) {
-        List<@Nullable Entry> entries = this.<@Nullable List<@Nullable Entry>>call(() -> reader.getAll(keys, level));
-        return entries != null && !SuspendedReads.isAnySuspended(entries) ? entries : getAll(keys);
+        return getAllCached(keys, level);
+    }
+
+    private List<@Nullable Entry> getAllCached(List<Bytes> keys, ReadLevel of) {
+        List<@Nullable Entry> entries = this.<@Nullable List<@Nullable Entry>>call(() -> reader.getAll(keys, of));
+        return entries != null && !SuspendedReads.isAnySuspended(entries) ? entries : getAll(keys, of);
     }
 
     /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */

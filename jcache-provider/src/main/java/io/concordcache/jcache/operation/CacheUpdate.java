@@ -13,8 +13,11 @@ import io.concordcache.raft.core.value.LockId;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
 import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
@@ -47,8 +51,19 @@ public final class CacheUpdate {
     private static final long OWNER = UUID.randomUUID().getLeastSignificantBits();
     private static final AtomicLong NUMBERS = new AtomicLong();
 
-    /** A value that is stored unless somebody else has changed its key after the load timestamp. */
-    public record Fill(Bytes value, long stamp) {}
+    /**
+     * A value that is stored unless somebody else has changed its key after the load timestamp.
+     *
+     * @param expiry null for that of a new entry
+     */
+    public record Fill(Bytes value, long stamp, @Nullable Expiry expiry) {
+        public Fill(Bytes value, long stamp) {
+            this(value, stamp, null);
+        }
+    }
+
+    /** The read of an entry, which began after a load timestamp. */
+    private record Saved(CompletableFuture<@Nullable Entry> read, long stamp) {}
 
     private final CacheClient client;
     private final ExpiryEvaluator expiry;
@@ -59,7 +74,15 @@ public final class CacheUpdate {
     /** The keys that the transaction has put since it removed them. */
     private final Set<Bytes> kept = new HashSet<>();
 
+    private final Map<Bytes, Saved> saved = new HashMap<>();
+
     private boolean wholeCache;
+
+    /** Whether the store has confirmed the lock of the whole cache. */
+    private boolean isWholeLocked;
+
+    /** Whether {@link #removeSelected} has found no entry to leave in place, so that a clear has nothing more to remove. */
+    private boolean hasSelectedAll;
 
     /** Chooses the entries to remove while the whole cache is locked. */
     private UnaryOperator<List<Bytes>> selection = UnaryOperator.identity();
@@ -74,6 +97,9 @@ public final class CacheUpdate {
     /** When all keys were last locked. A command restarts the TTL only on the shards that it reaches. */
     private long lockedNanos;
 
+    /** The timestamp of the last command that has locked keys; 0 in a partitioned cache. */
+    private long lockStamp;
+
     /** Whether a command may have been applied. */
     private boolean mayBeLocked;
 
@@ -86,23 +112,73 @@ public final class CacheUpdate {
     /** Removes a key, or all if it is null, until {@link #end}. Returns the number of entries. */
     public int remove(@Nullable Bytes key) {
         if (key == null) {
+            boolean isEmptied = isWholeLocked && hasSelectedAll && kept.isEmpty();
+            hasSelectedAll = false;
             wholeCache = true;
             kept.clear();
             selection = UnaryOperator.identity();
-            return lockAll();
+            return isEmptied ? 0 : lockAll();
         }
         keys.add(key);
         kept.remove(key);
         return removeKey(key);
     }
 
-    /** Locks the whole cache, but removes only the keys that the function selects from each chunk. Returns the number of entries. */
+    /**
+     * Locks the whole cache, but removes only the keys that the function selects from each chunk. If it is locked already, the function only applies
+     * from now on. Returns the number of entries.
+     */
     public int removeSelected(UnaryOperator<List<Bytes>> selected) {
         wholeCache = true;
-        selection = chunk -> Stream.concat(chunk.stream().filter(keys::contains), selected.apply(chunk).stream())
-                .distinct()
-                .toList();
-        return lockAll();
+        hasSelectedAll = true;
+        selection = chunk -> {
+            List<Bytes> chosen = Stream.concat(chunk.stream().filter(keys::contains), selected.apply(chunk).stream())
+                    .distinct()
+                    .toList();
+            hasSelectedAll &= chosen.size() == chunk.size();
+            return chosen;
+        };
+        return isWholeLocked ? 0 : lockAll();
+    }
+
+    /** Reads the entries of keys that are about to be removed, for {@link #restoration}. */
+    public void save(List<Bytes> some) {
+        long stamp = client.loadStamp();
+        save(some, CompletableFuture.completedFuture(client.getAll(some, ReadLevel.LINEARIZABLE)), stamp);
+    }
+
+    /** Like {@link #save(List)}, but does not wait for a server. If the removal overtakes the read, nothing is saved. */
+    public void saveInPassing(List<Bytes> some) {
+        long stamp = client.loadStamp();
+        save(
+                some,
+                client.getAllInBackground(some).exceptionally(failure -> Collections.nCopies(some.size(), null)),
+                stamp);
+    }
+
+    private void save(List<Bytes> some, CompletableFuture<List<@Nullable Entry>> read, long stamp) {
+        for (int i = 0; i < some.size(); i++) {
+            int index = i;
+            saved.put(some.get(i), new Saved(read.<@Nullable Entry>thenApply(entries -> entries.get(index)), stamp));
+        }
+    }
+
+    /** Returns what puts a saved entry back with the rest of its lifetime; null if there is none with an acceptable version. */
+    public @Nullable Fill restoration(Bytes key, LongPredicate isAcceptable) {
+        Saved old = saved.get(key);
+        Entry entry = old == null ? null : old.read.getNow(null);
+        long now = client.nowMillis();
+        if (old == null || entry == null || entry.isExpiredAt(now) || !isAcceptable.test(entry.version())) {
+            return null;
+        }
+        long deadline = entry.expiresAtMillis();
+        return new Fill(
+                entry.value(), old.stamp, deadline == Expiry.NEVER ? Expiry.ETERNAL : Expiry.after(deadline - now));
+    }
+
+    /** Returns a load timestamp for a source that is read from now on, or 0. This node may not have applied it yet. */
+    public long lockStamp() {
+        return lockStamp;
     }
 
     /** Leaves the entry of a key in place, unless it is removed again. */
@@ -136,7 +212,10 @@ public final class CacheUpdate {
     }
 
     private Command.Write put(Bytes key, Fill fill) {
-        return write(key, unchangedSince(fill.stamp), new Mutation.Put(fill.value, expiry.forCreation()));
+        return write(
+                key,
+                unchangedSince(fill.stamp),
+                new Mutation.Put(fill.value, fill.expiry == null ? expiry.forCreation() : fill.expiry));
     }
 
     /** Stores values one by one, so that a rejection affects no other, and keeps them. Returns how many it stored. */
@@ -216,6 +295,7 @@ public final class CacheUpdate {
             removed += (removed == 0 ? lock(List.of()) : 0) + sweep(this::lock);
         }
         lockedNanos = started;
+        isWholeLocked = wholeCache;
         return removed;
     }
 
@@ -235,8 +315,10 @@ public final class CacheUpdate {
         }
         mayBeLocked = true;
         try {
-            return client.requireCache(client.execute(
+            Outcome outcome = client.requireCache(client.execute(
                     new SoftLockCommand.BeginUpdate(client.cacheId(), id, TTL.toMillis(), isWhole, some)));
+            lockStamp = client.store().isPartitioned(client.cacheId()) ? 0 : outcome.afterVersion();
+            return outcome;
         } catch (CacheException e) {
             mayBeLocked = wasLocked || !(e instanceof CacheUnavailableException);
             throw e;
@@ -257,6 +339,10 @@ public final class CacheUpdate {
         try {
             if (wholeCache) {
                 renew(); // so that no load is stored behind the sweep
+                if (fills.isEmpty()) {
+                    unlockWhileSweeping();
+                    return 0;
+                }
                 var _ = sweep(this::removeNow);
             }
             try {
@@ -270,6 +356,15 @@ public final class CacheUpdate {
                 unlockLater(endCommand(Map.of()), nanoTime.getAsLong() + TTL.toNanos());
             }
             throw e;
+        }
+    }
+
+    /** Saves a round trip. A load that the sweep removes after the unlock costs only a miss. */
+    private void unlockWhileSweeping() {
+        CompletableFuture<List<Outcome>> unlocking = client.submit(endCommand(Map.of()));
+        var _ = sweep(this::removeNow);
+        if (!client.await(unlocking).held()) {
+            var _ = unlock(Map.of()); // it may create a lost cache again
         }
     }
 

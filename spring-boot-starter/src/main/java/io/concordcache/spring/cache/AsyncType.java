@@ -21,14 +21,25 @@ interface AsyncType {
         /** Returns whether a write was queued or has failed. */
         boolean hasQueued();
 
-        /** Releases the locks of the evictions so far. */
-        void endEvictions();
+        /** Returns whether the call may hold locks, which its result must release. */
+        boolean changesCaches();
 
-        /** Records that the subscriber has cancelled. */
-        void cancel();
+        /** Counts a subscription or a pending future, during which the call's keys stay locked. */
+        Work beginWork();
 
         /** Completes after the writes so far, or with their first failure. */
         CompletableFuture<Void> drain();
+    }
+
+    /** One run of the work behind a result. Only the first report of its end counts. */
+    interface Work {
+        /** Completes when the keys are locked. */
+        CompletableFuture<Void> locked();
+
+        /** Reports the end, with its failure if there is one. */
+        void end(@Nullable Throwable failure);
+
+        void cancel();
     }
 
     /** Returns whether the method is a suspending function, for which Spring makes blocking lookups. */

@@ -27,9 +27,11 @@ enum FutureType implements AsyncType {
 
     @Override
     public @Nullable Object forCaller(@Nullable Object result, Lookup lookup, PendingWrites writes) {
-        return result instanceof CompletionStage<?> stage
-                ? stage.whenComplete((value, failure) -> writes.endEvictions())
-                        .thenCompose(value -> writes.drain().<@Nullable Object>thenApply(done -> value))
-                : result;
+        if (!(result instanceof CompletionStage<?> stage)) {
+            return result;
+        }
+        Work work = writes.beginWork();
+        return stage.whenComplete((value, failure) -> work.end(failure))
+                .thenCompose(value -> writes.drain().<@Nullable Object>thenApply(done -> value));
     }
 }

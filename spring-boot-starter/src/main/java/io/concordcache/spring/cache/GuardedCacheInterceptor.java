@@ -3,15 +3,14 @@ package io.concordcache.spring.cache;
 import io.concordcache.spring.compat.AnnotationPuts;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
+import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,18 +81,17 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
         InvocationWrites invocation = new InvocationWrites(asyncTypes.of(method));
-        InvocationScope scope = new InvocationScope(
-                transactions, method, target, invocation, result -> dryRun(target, method, args, result));
-        return invocation.complete(() -> scope.run(
-                () -> super.execute(() -> invocation.invoke(() -> scope.invoke(invoker)), target, method, args)));
+        InvocationScope scope =
+                new InvocationScope(transactions, method, target, invocation, new Operations(target, method, args));
+        CacheOperationInvoker locking = () -> {
+            scope.lockAhead();
+            return invocation.invoke(() -> scope.invoke(invoker));
+        };
+        return invocation.complete(() -> scope.run(() -> super.execute(locking, target, method, args)));
     }
 
     void declareResultTypes(Class<?> beanClass) {
         resultTypes.addMethods(beanClass, Objects.requireNonNull(getCacheOperationSource()));
-    }
-
-    GuardReport guards() {
-        return guards;
     }
 
     @Override
@@ -157,14 +155,39 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
         return expression.contains("#result");
     }
 
-    private void dryRun(Object target, Method method, Object[] args, InvocationScope.@Nullable Result result) {
-        Class<?> targetClass = AopProxyUtils.ultimateTargetClass(target);
-        for (CacheOperation operation : lateChanges(method, targetClass)) {
-            try {
+    /** The annotations of one call. */
+    private final class Operations implements InvocationScope.Annotations {
+        private final Object target;
+        private final Method method;
+        private final Object[] args;
+
+        Operations(Object target, Method method, Object[] args) {
+            this.target = target;
+            this.method = method;
+            this.args = args;
+        }
+
+        @Override
+        public void dryRun(ChangePredictor predictor, InvocationScope.@Nullable Result result) {
+            Class<?> targetClass = AopProxyUtils.ultimateTargetClass(target);
+            for (CacheOperation operation : lateChanges(method, targetClass)) {
+                predictor.assume(
+                        operation instanceof CacheEvictOperation && needsResult(operation.getCondition())
+                                ? Certainty.IF_RESULT_MATCHES
+                                : Certainty.CERTAIN);
                 new DryRun(getCacheOperationMetadata(operation, method, targetClass), args, target).run(result);
-            } catch (RuntimeException e) {
-                LOG.debug("The key of {} is not known before a commit", operation, e);
             }
+        }
+
+        @Override
+        public boolean loads(String cache) {
+            Collection<CacheOperation> all = Objects.requireNonNull(getCacheOperationSource())
+                    .getCacheOperations(method, AopProxyUtils.ultimateTargetClass(target));
+            return all != null
+                    && all.stream()
+                            .anyMatch(each -> each instanceof CacheableOperation
+                                    && (each.getCacheNames().isEmpty()
+                                            || each.getCacheNames().contains(cache)));
         }
     }
 
@@ -175,42 +198,50 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
         }
 
         void run(InvocationScope.@Nullable Result result) {
-            CacheOperation operation = getOperation();
-            Object value = result == null
-                    ? null
-                    : result.value() instanceof CompletableFuture<?> future ? future.getNow(null) : result.value();
-            value = operation instanceof CachePutOperation ? ObjectUtils.unwrapOptional(value) : value;
-            if (result == null
-                    ? !needsResult(operation.getCondition()) && !isConditionPassing(null)
-                    : !isConditionPassing(value) || !canPutToCache(value)) {
+            boolean isPut = getOperation() instanceof CachePutOperation;
+            Object returned = result == null ? null : result.value();
+            Object value = isPut ? ObjectUtils.unwrapOptional(returned) : returned;
+            if ((result != null || !needsResult(getOperation().getCondition())) && !mayApply(value)) {
                 return;
             }
-            if (operation instanceof CacheEvictOperation evict && evict.isCacheWide()) {
+            if (getOperation() instanceof CacheEvictOperation evict && evict.isCacheWide()) {
                 super.getCaches().forEach(Cache::clear);
                 return;
             }
-            Object key = generateKey(result == null && needsResult(operation.getKey()) ? guessResult() : value);
-            if (key != null) {
-                super.getCaches().forEach(cache -> cache.evict(key));
+            Object key = result == null && needsResult(getOperation().getKey()) ? null : findKey(value);
+            if (key == null && result == null) {
+                warnOfUnknownKey();
+            }
+            Object changed = key == null ? ChangePredictor.UNKNOWN_KEY : key;
+            super.getCaches().forEach(isPut ? cache -> cache.put(changed, value) : cache -> cache.evict(changed));
+        }
+
+        private boolean mayApply(@Nullable Object value) {
+            try {
+                return isConditionPassing(value);
+            } catch (RuntimeException e) {
+                LOG.debug("The condition of {} is not known yet", getOperation(), e);
+                return true;
             }
         }
 
-        /** A method that saves an entity usually returns one with the same key. A wrong guess costs a miss. */
-        private @Nullable Object guessResult() {
-            Method method = getMethod();
-            Object guess = Stream.of(getArgs())
-                    .filter(method.getReturnType()::isInstance)
-                    .findFirst()
-                    .orElse(null);
-            if (guess == null
-                    && !transactions.beginsTransaction(method, getTarget().getClass())
-                    && warned.add(method)) {
-                LOG.warn(
-                        "A transaction commits inside {} before its #result gives the cache key, so a crash in between could leave an old value;"
-                                + " make the method @Transactional, or take the key from its arguments",
-                        method);
+        /** Returns null if the method may still have to set it, like the id of a new entity. */
+        private @Nullable Object findKey(@Nullable Object value) {
+            try {
+                return generateKey(value);
+            } catch (RuntimeException e) {
+                LOG.debug("The key of {} is not known yet", getOperation(), e);
+                return null;
             }
-            return guess;
+        }
+
+        private void warnOfUnknownKey() {
+            if (!Objects.requireNonNull(InvocationScope.current()).isTransactional() && warned.add(getMethod())) {
+                LOG.warn(
+                        "The cache key of {} is not known before the method runs, so such a call removes all method results from its cache."
+                                + " Take the key from an argument, or make the method @Transactional and synchronous",
+                        getMethod());
+            }
         }
     }
 
@@ -221,12 +252,12 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
                 super.getCaches(context, resolver),
                 context.getOperation() instanceof CacheableOperation
                         ? InvocationCacheView.Kind.LOAD
-                        : context.getOperation() instanceof CacheEvictOperation
-                                ? InvocationCacheView.Kind.EVICTION
-                                : InvocationCacheView.Kind.CHANGE,
+                        : InvocationCacheView.Kind.CHANGE,
                 errors,
                 InvocationScope.current());
-        if (!(context.getOperation() instanceof CacheEvictOperation)) {
+        if (context.getOperation() instanceof CacheEvictOperation evict) {
+            InvocationCacheView.expectResultsIfResolved(views, evict.getCacheNames());
+        } else {
             InvocationCacheView.declare(views, context, CachedTypes::ofResult);
         }
         return views;

@@ -1,11 +1,16 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.spring.compat.Guard;
+import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.reflect.Method;
+import java.util.List;
+import javax.cache.annotation.CacheRemove;
+import javax.cache.annotation.CacheRemoveAll;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
+import org.springframework.cache.jcache.interceptor.JCacheOperation;
 
 /** Spring's interceptor of JSR-107 annotations, which gives each call an {@link InvocationScope}. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
@@ -24,13 +29,51 @@ final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard 
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
-        InvocationScope scope = new InvocationScope(transactions, method, target, null, result -> {
-            if (GuardedJCacheOperationSource.isGuardedChange(
-                    getCacheOperationSource().getCacheOperation(method, AopProxyUtils.ultimateTargetClass(target)))) {
-                super.execute(() -> null, target, method, args);
-            }
-        });
-        return scope.run(() -> super.execute(() -> scope.invoke(invoker), target, method, args));
+        InvocationScope scope =
+                new InvocationScope(transactions, method, target, null, new InvocationScope.Annotations() {
+                    @Override
+                    public void dryRun(ChangePredictor predictor, InvocationScope.@Nullable Result result) {
+                        JCacheOperation<?> operation = operationOf(target, method);
+                        if (GuardedJCacheOperationSource.isGuardedChange(operation)) {
+                            predictor.assume(
+                                    noEvictFor(operation).isEmpty()
+                                            ? Certainty.CERTAIN
+                                            : Certainty.UNLESS_EXCEPTION_MATCHES);
+                            var _ = GuardedJCacheInterceptor.super.execute(() -> null, target, method, args);
+                        }
+                    }
+
+                    @Override
+                    public boolean keepsEntriesAfter(Throwable failure) {
+                        return noEvictFor(operationOf(target, method)).stream()
+                                .anyMatch(type -> type.isInstance(failure));
+                    }
+                });
+        return scope.run(() -> super.execute(
+                () -> {
+                    scope.lockAhead();
+                    return scope.invoke(invoker);
+                },
+                target,
+                method,
+                args));
+    }
+
+    private @Nullable JCacheOperation<?> operationOf(Object target, Method method) {
+        return getCacheOperationSource().getCacheOperation(method, AopProxyUtils.ultimateTargetClass(target));
+    }
+
+    private static List<Class<? extends Throwable>> noEvictFor(@Nullable JCacheOperation<?> operation) {
+        return switch (operation == null ? null : operation.getCacheAnnotation()) {
+            case CacheRemove remove -> List.of(remove.noEvictFor());
+            case CacheRemoveAll all -> List.of(all.noEvictFor());
+            case null, default -> List.of();
+        };
+    }
+
+    boolean changesCache(Method method, Class<?> targetClass) {
+        return GuardedJCacheOperationSource.isGuardedChange(
+                getCacheOperationSource().getCacheOperation(method, targetClass));
     }
 
     void declareResultTypes(Class<?> beanClass) {

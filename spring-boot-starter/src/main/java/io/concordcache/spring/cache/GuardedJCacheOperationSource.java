@@ -131,7 +131,8 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
         }
         Cache view = views.iterator().next();
         boolean isOwner = usesDefaultCache(operation);
-        if ((!isOwner && isLoad(operation)) || !(view instanceof InvocationCacheView || view instanceof DryRunCache)) {
+        if ((!isOwner && isLoad(operation))
+                || !(view instanceof InvocationCacheView || view instanceof ChangePredictor.DryRunCache)) {
             return views;
         }
         SharedDefaultCaches shared = sharedCaches(listable);

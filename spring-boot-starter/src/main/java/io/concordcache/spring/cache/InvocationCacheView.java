@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spi.ReadMark;
-import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import java.lang.reflect.Method;
@@ -10,11 +9,11 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,10 +33,7 @@ final class InvocationCacheView implements Cache {
         /** It stores the result of a miss. */
         LOAD,
         /** The annotation changes the cache. */
-        CHANGE,
-
-        /** It has none: the annotation is {@code @CacheEvict}. */
-        EVICTION
+        CHANGE
     }
 
     private final SpringCache cache;
@@ -70,10 +66,7 @@ final class InvocationCacheView implements Cache {
         this.scope = scope;
         this.invocation = scope == null ? null : scope.writes();
         if (scope != null && kind != Kind.LOAD) {
-            scope.expectChanges();
-        }
-        if (invocation != null && kind == Kind.EVICTION) {
-            invocation.expectEviction(pool);
+            scope.expectChanges(pool);
         }
         if (invocation != null) {
             invocation.usesConcord();
@@ -93,17 +86,13 @@ final class InvocationCacheView implements Cache {
     /** Views of the caches that are Concord's, and the others as they are. */
     static Collection<? extends Cache> viewsOf(
             Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable InvocationScope scope) {
-        BiConsumer<CacheTarget, @Nullable Object> prediction = scope == null ? null : scope.prediction();
+        ChangePredictor prediction = scope == null ? null : scope.prediction();
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
             Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
             if (prediction != null) {
-                views.add(new DryRunCache(each.getName(), key -> {
-                    if (target instanceof SpringCache ours) {
-                        prediction.accept(ours.target(), key);
-                    }
-                }));
+                views.add(prediction.viewOf(target, errors));
             } else {
                 views.add(
                         target instanceof SpringCache ours ? new InvocationCacheView(ours, kind, errors, scope) : each);
@@ -161,7 +150,6 @@ final class InvocationCacheView implements Cache {
         if (invocation != null && invocation.isLookupDeferred()) { // on the pool, for an OffloadedLookup
             return findOrRefresh(key, callerTransaction);
         }
-        endEvictions();
         return findOrRefresh(key, cache.transaction());
     }
 
@@ -176,12 +164,6 @@ final class InvocationCacheView implements Cache {
             load = missed -> refresh;
         }
         return scope.isRefreshing() ? null : hit;
-    }
-
-    private void endEvictions() {
-        if (invocation != null) {
-            invocation.endEvictions();
-        }
     }
 
     private boolean tolerates(Throwable failure, Object key) {
@@ -257,7 +239,6 @@ final class InvocationCacheView implements Cache {
         if (EventLoops.isCurrent()) {
             return offload(() -> cache.retrieved(find(key, transaction)));
         }
-        endEvictions();
         CompletableFuture<?> answer;
         try {
             Object hit = cache.retrieved(find(key, transaction));
@@ -274,7 +255,6 @@ final class InvocationCacheView implements Cache {
 
     /** Runs a lookup on the pool, after the writes that precede it. */
     CompletableFuture<?> offload(Supplier<@Nullable Object> lookup) {
-        endEvictions();
         recordLookup(AsyncType.Lookup.DEFERRED);
         CompletableFuture<Void> idle = invocation == null ? CompletableFuture.completedFuture(null) : invocation.idle();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
@@ -364,7 +344,7 @@ final class InvocationCacheView implements Cache {
     /** Spring calls this before the method, and ignores the result. */
     @Override
     public boolean evictIfPresent(Object key) {
-        writeEarly(() -> remove(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
+        writeEarly(() -> removeEarly(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
         return false;
     }
 
@@ -376,7 +356,7 @@ final class InvocationCacheView implements Cache {
     /** As {@link #evictIfPresent}. */
     @Override
     public boolean invalidate() {
-        writeEarly(() -> remove(null), e -> errors.handler().handleCacheClearError(e, cache));
+        writeEarly(() -> removeEarly(null), e -> errors.handler().handleCacheClearError(e, cache));
         return false;
     }
 
@@ -390,12 +370,31 @@ final class InvocationCacheView implements Cache {
                         () -> remove(null));
     }
 
+    private void removeEarly(@Nullable Object key) {
+        InvocationScope call = scope;
+        cache.target()
+                .applyAnnotation(
+                        key,
+                        call == null ? () -> cache.remove(key) : () -> call.evictEarly(cache.target(), key),
+                        () -> removeEarly(null));
+    }
+
+    /** Records that a resolver has chosen the cache, unless the annotation names it. */
+    static void expectResultsIfResolved(Collection<? extends Cache> caches, Set<String> named) {
+        for (Cache each : caches) {
+            if (each instanceof InvocationCacheView view && !named.contains(view.getName())) {
+                view.cache.target().expectResults();
+            }
+        }
+    }
+
     /** @param handler called here, because Spring does not see the failure */
     private void write(Runnable write, Consumer<RuntimeException> handler) {
+        Runnable once = scope == null ? write : scope.reportingOutagesOnce(write);
         if (invocation == null) {
-            write.run();
+            once.run();
         } else {
-            invocation.write(handled(write, handler), pool);
+            invocation.write(handled(once, handler), pool);
         }
     }
 

@@ -3,14 +3,15 @@ package io.concordcache.spring.cache;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.spring.compat.TransactionNames;
 import io.concordcache.transactions.AnnotatedCall;
+import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
+import io.concordcache.transactions.ExpectedChange;
 import io.concordcache.transactions.GuardedLoad;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -22,12 +23,28 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
  * One call of an annotated method: decides which transaction its changes belong to, and whether it refreshes an entry. The changes of an
  * asynchronous result may come from other threads; these belong to that thread's transaction.
  */
-final class InvocationScope implements AnnotatedCall.Description {
+final class InvocationScope {
     /** Spring resolves all caches of a call on its thread, before any method runs; {@link SpringCheck} verifies that. */
     private static final ThreadLocal<@Nullable InvocationScope> CURRENT = new ThreadLocal<>();
 
     /** What the method has returned to its transaction. */
     record Result(@Nullable Object value) {}
+
+    /** The annotations of the method. */
+    interface Annotations {
+        /** Resolves the caches again, and makes the changes that follow the method. The result is null if it is not known. */
+        void dryRun(ChangePredictor predictor, @Nullable Result result);
+
+        /** Returns whether the method also caches its result in this cache. */
+        default boolean loads(String cache) {
+            return false;
+        }
+
+        /** Returns whether they declare that the entries are still right after this exception. */
+        default boolean keepsEntriesAfter(Throwable failure) {
+            return false;
+        }
+    }
 
     private enum Phase {
         BEFORE_METHOD,
@@ -40,36 +57,32 @@ final class InvocationScope implements AnnotatedCall.Description {
     private final Method method;
     private final Object target;
     private final @Nullable InvocationWrites writes;
-    private final Consumer<@Nullable Result> dryRun;
+    private final Annotations annotations;
     private final Thread caller = Thread.currentThread();
-    private Phase phase = Phase.BEFORE_METHOD;
-    private @Nullable AnnotatedCall call;
-    private @Nullable Result result;
-    private @Nullable BiConsumer<CacheTarget, @Nullable Object> prediction;
+    private volatile Phase phase = Phase.BEFORE_METHOD;
+    private volatile @Nullable AnnotatedCall call;
+    private @Nullable ChangePredictor prediction;
     private @Nullable OffloadedLookup lastLookup;
-    private boolean hasThrown;
-    private boolean mayOwnTransaction;
+    private volatile boolean hasReportedOutage;
+    private boolean hasPredicted;
     private boolean hasChanges;
     private boolean hasEarlyChanges;
     private boolean hasFailedRefresh;
     private boolean isRefreshing;
     private List<GuardedLoad> refreshes = List.of();
 
-    /**
-     * @param writes null for an annotation of JSR-107, which has one cache and no asynchronous results
-     * @param dryRun resolves the caches again, and evicts what the call will change; receives null if the result is not known
-     */
+    /** @param writes null for an annotation of JSR-107, which has one cache and no asynchronous results */
     InvocationScope(
             TransactionTracker transactions,
             Method method,
             Object target,
             @Nullable InvocationWrites writes,
-            Consumer<@Nullable Result> dryRun) {
+            Annotations annotations) {
         this.transactions = transactions;
         this.method = method;
         this.target = target;
         this.writes = writes;
-        this.dryRun = dryRun;
+        this.annotations = annotations;
     }
 
     static @Nullable InvocationScope current() {
@@ -95,12 +108,18 @@ final class InvocationScope implements AnnotatedCall.Description {
 
     /** Returns what receives the changes during a dry run; otherwise null. */
     @Nullable
-    BiConsumer<CacheTarget, @Nullable Object> prediction() {
+    ChangePredictor prediction() {
         return prediction;
     }
 
     /** Records that an annotation changes one of Concord's caches. */
-    void expectChanges() {
+    void expectChanges(Executor pool) {
+        if (!hasChanges && writes != null) {
+            writes.expectChanges(pool);
+            if (writes.isAsynchronous()) {
+                writes.releaseWithResult(call());
+            }
+        }
         hasChanges = true;
     }
 
@@ -117,13 +136,35 @@ final class InvocationScope implements AnnotatedCall.Description {
     }
 
     private AnnotatedCall call() {
-        if (call == null) {
-            CacheTransaction enclosing = transactions.current();
-            mayOwnTransaction =
-                    enclosing == null || transactions.suspendsTransaction(method, AopUtils.getTargetClass(target));
-            call = new AnnotatedCall(transactions.coordinator(), enclosing, this);
+        AnnotatedCall known = call;
+        if (known == null) {
+            Class<?> type = AopUtils.getTargetClass(target);
+            CacheTransaction current = transactions.current();
+            known = new AnnotatedCall(
+                    transactions.coordinator(),
+                    current == null || transactions.suspendsTransaction(method, type) ? null : current,
+                    name -> TransactionNames.isOf(method, type, name));
+            call = known;
         }
-        return call;
+        return known;
+    }
+
+    private boolean isAsynchronous() {
+        return writes != null && writes.isAsynchronous();
+    }
+
+    private AnnotatedCall.Work work() {
+        if (isAsynchronous()) {
+            return AnnotatedCall.Work.ASYNCHRONOUS;
+        }
+        return transactions.beginsTransaction(method, AopUtils.getTargetClass(target))
+                ? AnnotatedCall.Work.TRANSACTIONAL
+                : AnnotatedCall.Work.SYNCHRONOUS;
+    }
+
+    /** Returns whether the method is going to run in a transaction that covers all its work. */
+    boolean isTransactional() {
+        return !isAsynchronous() && (work() == AnnotatedCall.Work.TRANSACTIONAL || transactions.current() != null);
     }
 
     /** Runs Spring's handling of the call. */
@@ -135,10 +176,15 @@ final class InvocationScope implements AnnotatedCall.Description {
         RuntimeException failure;
         try {
             returned = withRefreshes(handling);
+        } catch (RuntimeException | Error e) {
+            if (!(e instanceof CacheOperationInvoker.ThrowableWrapper) && phase == Phase.AFTER_METHOD) {
+                call().afterInterruption(); // for example, a key expression has failed
+            }
+            throw e;
         } finally {
             CURRENT.set(outer);
             phase = Phase.RETURNED;
-            failure = call == null ? null : call.complete();
+            failure = endCall();
         }
         if (failure != null && writes != null) {
             writes.fail(failure);
@@ -146,6 +192,15 @@ final class InvocationScope implements AnnotatedCall.Description {
             throw failure;
         }
         return returned;
+    }
+
+    private @Nullable RuntimeException endCall() {
+        AnnotatedCall made = call;
+        if (made != null && writes != null && writes.changesCaches()) {
+            made.continueAsynchronously();
+            return null;
+        }
+        return made == null ? null : made.complete();
     }
 
     /** A refresh looks like a miss to Spring. If it fails, a second attempt hits, unless the failure may have marked a transaction for rollback. */
@@ -172,6 +227,26 @@ final class InvocationScope implements AnnotatedCall.Description {
         return transaction == null && failure instanceof Exception && !(failure instanceof InterruptedException);
     }
 
+    /** Locks the keys that the annotations are going to change. Throws if the method must not run. */
+    void lockAhead() {
+        List<ExpectedChange> expected = hasPredicted ? List.of() : predict(null);
+        hasPredicted = true;
+        if (expected.isEmpty()) {
+            return;
+        }
+        AnnotatedCall locking = call();
+        AnnotatedCall.Work work = work();
+        Runnable lock = () -> {
+            expected.forEach(locking::expect);
+            locking.lock(work);
+        };
+        if (writes == null) {
+            lock.run();
+        } else {
+            writes.lock(lock);
+        }
+    }
+
     /** Calls the method. */
     @Nullable
     Object invoke(CacheOperationInvoker invoker) {
@@ -184,8 +259,12 @@ final class InvocationScope implements AnnotatedCall.Description {
         try {
             return invoker.invoke();
         } catch (CacheOperationInvoker.ThrowableWrapper e) {
-            hasThrown = false; // its writes may take effect all the same
-            running.afterFailure(e.getOriginal());
+            if (annotations.keepsEntriesAfter(e.getOriginal())) {
+                running.keepEntries();
+            } else {
+                running.afterFailure(e.getOriginal());
+                lockModifiedKeys(running, e.getOriginal());
+            }
             throw e;
         } finally {
             phase = Phase.AFTER_METHOD;
@@ -193,85 +272,97 @@ final class InvocationScope implements AnnotatedCall.Description {
         }
     }
 
-    /** Calls the method from inside its transaction, and records how it ended. */
+    private void lockModifiedKeys(AnnotatedCall failed, Throwable failure) {
+        try {
+            failed.lockAlso(predict(null));
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Calls the method from inside its transaction, and locks what its result settles before that commits. */
     @Nullable
     Object capture(MethodInvocation invocation) throws Throwable {
-        if (!invocation.getMethod().equals(method)) {
+        AnnotatedCall running = call;
+        if (running == null || isAsynchronous() || !invocation.getMethod().equals(method)) {
             return invocation.proceed();
         }
-        hasThrown = false; // it may be retried
-        try {
-            Object value = invocation.proceed();
-            result = new Result(value);
-            return value;
-        } catch (Throwable e) {
-            hasThrown = true;
-            throw e;
+        running.requireTransaction();
+        Object value = invocation.proceed();
+        if (running.needsResultBeforeCommit()) {
+            running.lockBeforeCommit(predict(new Result(value)));
         }
+        return value;
     }
 
-    @Override
-    public void predictChanges(BiConsumer<CacheTarget, @Nullable Object> changes) {
+    private List<ExpectedChange> predict(@Nullable Result result) {
         // Spring resolves the cache of a JSR-107 annotation only when it changes it.
-        if (writes == null ? hasEarlyChanges : !hasChanges || hasThrown) {
-            return;
+        if (writes == null ? hasEarlyChanges : !hasChanges) {
+            return List.of();
         }
-        InvocationScope inner = CURRENT.get();
+        InvocationScope outer = CURRENT.get();
+        ChangePredictor predictor = new ChangePredictor(() -> hasReportedOutage = true);
         CURRENT.set(this);
-        prediction = changes;
+        prediction = predictor;
         try {
-            dryRun.accept(result);
+            annotations.dryRun(predictor, result);
         } finally {
             prediction = null;
-            CURRENT.set(inner);
+            CURRENT.set(outer);
         }
+        return predictor.changes();
     }
 
-    @Override
-    public boolean owns(@Nullable String transactionName) {
-        return mayOwnTransaction && TransactionNames.isOf(method, AopUtils.getTargetClass(target), transactionName);
+    /** An error handler that has tolerated the failure of a lock does not learn of the same outage again. The change is still deferred. */
+    Runnable reportingOutagesOnce(Runnable change) {
+        return () -> {
+            try {
+                change.run();
+            } catch (RuntimeException e) {
+                if (!hasReportedOutage || !CacheFailures.isOutage(e)) {
+                    throw e;
+                }
+            }
+        };
     }
 
     boolean isRolledBack() {
-        return call != null && call.isRolledBack();
+        return call instanceof AnnotatedCall made && made.isRolledBack();
     }
 
-    /** Returns the transaction of a change; null if it is immediate. */
-    private @Nullable CacheTransaction transactionOfChange() {
-        if (!isInCall()) {
-            return transactions.current();
-        }
-        CacheTransaction transaction = call().transaction();
-        if (phase != Phase.BEFORE_METHOD) {
-            return transaction;
-        }
-        hasEarlyChanges = true;
-        return transaction == null && transactions.beginsTransaction(method, AopUtils.getTargetClass(target))
-                ? call().upcomingTransaction()
-                : transaction;
+    /** Returns the transaction of the thread on which an asynchronous result arrives; null if the change belongs to the call. */
+    private @Nullable CacheTransaction laterTransaction() {
+        return isInCall() ? null : transactions.current();
     }
 
     /** Applies the put of an annotation. */
     void put(SpringCache cache, Object key, @Nullable Object value) {
-        cache.putGuarded(key, value, transactionOfChange());
-        if (isInCall()) {
-            call().dropIfRolledBack(cache.target(), key);
+        CacheTransaction transaction = laterTransaction();
+        if (transaction == null && writes == null && phase == Phase.BEFORE_METHOD) {
+            hasEarlyChanges = true;
+            transaction = call().transactionOfEarlyPut(cache.target(), key);
+        } else if (transaction == null) {
+            transaction = call().transactionOfPut(cache.target());
         }
+        cache.putGuarded(key, value, transaction);
+        call().dropIfRolledBack(cache.target(), key);
     }
 
-    /** Applies the eviction of an annotation; the key is null for all entries. */
+    /** Applies an eviction that follows the method; the key is null for all entries. */
     void evict(CacheTarget cache, @Nullable Object key) {
-        CacheTransaction transaction = transactionOfChange();
-        boolean isEarly = isInCall() && phase == Phase.BEFORE_METHOD;
-        if (isEarly) {
-            call().recordEarlyEviction(transaction, cache, key);
+        CacheTransaction later = laterTransaction();
+        CacheTransaction transaction = later == null ? call().transactionOfEviction(cache) : later;
+        var _ = transaction == null ? cache.remove(key) : transaction.evict(cache, key, Eviction.AFTER_WRITES);
+    }
+
+    /** Applies an eviction that precedes the method. One that only forces a load is not kept locked, since that would refuse the load. */
+    void evictEarly(CacheTarget cache, @Nullable Object key) {
+        hasEarlyChanges = true;
+        if (call().transaction() == null && annotations.loads(cache.name())) {
+            var _ = cache.remove(key);
+        } else {
+            call().evictEarly(cache, key, work());
         }
-        if (transaction == null && writes != null) {
-            transaction = writes.evictionGroup(transactions.coordinator());
-        }
-        var _ = transaction == null
-                ? cache.remove(key)
-                : transaction.evict(cache, key, isEarly ? Eviction.ANY_TIME : Eviction.AFTER_WRITES);
     }
 
     /** A method that also changes a cache must not run twice. */

@@ -1,11 +1,15 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.spring.cache.AsyncType.Lookup;
-import io.concordcache.transactions.CacheTransaction;
-import io.concordcache.transactions.TransactionCoordinator;
+import io.concordcache.transactions.AnnotatedCall;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
@@ -19,6 +23,9 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 final class InvocationWrites implements AsyncType.PendingWrites {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
+    /** How long the locks wait for the first subscriber of a publisher. A later one takes them again. */
+    private static final Executor UNSUBSCRIBED = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
     /** Null for a method that returns a plain value. */
     private final @Nullable AsyncType type;
 
@@ -31,13 +38,11 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     /** Guarded by this. */
     private CompletableFuture<Void> writes = DONE;
 
-    /** The number of caches that the annotations evict from, counted before any write. */
-    private int evictions;
+    /** Where an event loop sends the steps of the locks; null unless an annotation changes one of Concord's caches. */
+    private volatile @Nullable Executor lockPool;
 
-    private @Nullable Executor evictionPool;
-
-    /** The evictions that hold their locks until all have been made. Guarded by this. */
-    private @Nullable CacheTransaction group;
+    /** Null unless an asynchronous call has changes. */
+    private volatile @Nullable CallLease lease;
 
     /** Set while the calling thread resolves the caches. */
     private boolean usesConcord;
@@ -47,7 +52,6 @@ final class InvocationWrites implements AsyncType.PendingWrites {
 
     private volatile boolean hasQueuedEarlyWrite;
     private volatile boolean hasReturned;
-    private volatile boolean isCancelled;
 
     InvocationWrites(@Nullable AsyncType type) {
         this.type = type;
@@ -79,49 +83,88 @@ final class InvocationWrites implements AsyncType.PendingWrites {
         usesConcord = true;
     }
 
-    void expectEviction(Executor pool) {
-        evictions++;
-        evictionPool = pool;
+    void expectChanges(Executor pool) {
+        lockPool = pool;
     }
 
-    /**
-     * Returns what makes the call's immediate evictions take effect together, so that one entry is not computed again from the old value of another.
-     * Null if there is only one, or their end cannot be observed.
-     */
-    synchronized @Nullable CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
-        if (group == null && evictions > 1 && !isCancelled && (!hasReturned || isAsynchronous())) {
-            group = coordinator.create(CacheTransaction.Mode.COMMITTED);
-        }
-        return group;
-    }
-
-    private synchronized @Nullable CacheTransaction takeGroup() {
-        CacheTransaction open = group;
-        group = null;
-        return open;
+    /** Makes the asynchronous result release the locks of the call. */
+    void releaseWithResult(AnnotatedCall call) {
+        lease = new CallLease(call);
     }
 
     @Override
-    public void endEvictions() {
-        if (evictions > 1 && evictionPool != null) {
-            write(
-                    () -> {
-                        CacheTransaction open = takeGroup();
-                        RuntimeException failure = open == null ? null : open.complete(true);
-                        if (failure != null) {
-                            throw failure;
-                        }
-                    },
-                    evictionPool);
+    public boolean changesCaches() {
+        return lease != null;
+    }
+
+    /** Takes the locks that precede the method, and keeps it from running if that fails. */
+    void lock(Runnable locking) {
+        if (mustQueue()) {
+            queueEarly(locking, Objects.requireNonNull(lockPool));
+        } else if (isAsynchronous()) {
+            try {
+                locking.run();
+            } catch (RuntimeException e) { // the result reports it
+                hasQueuedEarlyWrite = true;
+                fail(e);
+            }
+        } else {
+            locking.run();
         }
     }
 
-    /** Spring 7 evicts when the source completes, even if the subscriber has cancelled. No signal follows that could end a group. */
     @Override
-    public void cancel() {
-        if (evictions > 1 && evictionPool != null) {
-            write(() -> isCancelled = true, evictionPool);
-            endEvictions();
+    public AsyncType.Work beginWork() {
+        CallLease held = lease;
+        Runnable relock = held == null ? null : held.begin();
+        if (relock != null) {
+            write(relock, Objects.requireNonNull(lockPool));
+        }
+        return new Run(held, relock == null ? DONE : drain());
+    }
+
+    private final class Run implements AsyncType.Work {
+        private final AtomicReference<@Nullable CallLease> held;
+        private final CompletableFuture<Void> locked;
+
+        Run(@Nullable CallLease lease, CompletableFuture<Void> locked) {
+            this.held = new AtomicReference<>(lease);
+            this.locked = locked;
+        }
+
+        @Override
+        public CompletableFuture<Void> locked() {
+            return locked;
+        }
+
+        @Override
+        public void end(@Nullable Throwable failure) {
+            CallLease ending = held.getAndSet(null);
+            if (ending != null) {
+                write(() -> ending.end(failure), Objects.requireNonNull(lockPool));
+            }
+        }
+
+        @Override
+        public void cancel() {
+            end(new CancellationException());
+        }
+    }
+
+    /** Releases the locks of a call whose result cannot do that. */
+    private void endNow(@Nullable Throwable failure) {
+        if (lease != null) {
+            beginWork().end(failure);
+        }
+    }
+
+    private void releaseUnlessSubscribed(CallLease held) {
+        if (held.isUnused()) {
+            UNSUBSCRIBED.execute(() -> {
+                if (held.isUnused()) {
+                    var _ = idle().thenRunAsync(held::expire, Objects.requireNonNull(lockPool));
+                }
+            });
         }
     }
 
@@ -182,7 +225,6 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     /** Calls the method, after the writes that precede it. */
     @Nullable
     Object invoke(CacheOperationInvoker invoker) {
-        endEvictions();
         if (type == null || !usesConcord) {
             return invoker.invoke();
         }
@@ -217,20 +259,49 @@ final class InvocationWrites implements AsyncType.PendingWrites {
         Object result;
         try {
             result = handling.get();
+        } catch (RuntimeException | Error e) {
+            endNow(null); // the call knows how it has failed
+            throw e;
         } finally {
-            endEvictions();
             hasReturned = true;
         }
         if (!usesConcord) {
             return result;
         }
         if (type == null || (result == null && !type.isSuspending())) {
+            endNow(null);
             if (hasQueued) {
                 throwFailure();
             }
             return result;
         }
-        return isUntouched(result) ? result : type.forCaller(result, lookup, this);
+        CallLease held = lease;
+        if (held == null) {
+            return isUntouched(result) ? result : type.forCaller(result, lookup, this);
+        }
+        if (!canReleaseLocks(type, result)) {
+            endNow(null);
+            return isUntouched(result) ? result : type.forCaller(result, lookup, this);
+        }
+        Object forCaller = type.forCaller(result, lookup, this);
+        releaseUnlessSubscribed(held);
+        return forCaller;
+    }
+
+    /** Returns false for the immediate hit of a suspending function, and for a result that must not be converted. */
+    private boolean canReleaseLocks(AsyncType kind, @Nullable Object result) {
+        if (result == null) {
+            return false;
+        }
+        if (kind instanceof FutureType) {
+            return result instanceof CompletionStage;
+        }
+        return ReactorSupport.isReactor(result) || !(kind.isSuspending() || (isUntouched(result) && isCoroutine(kind)));
+    }
+
+    private static boolean isCoroutine(AsyncType kind) {
+        return kind instanceof ReactiveType reactive
+                && reactive.adapter().getReactiveType().getName().startsWith("kotlinx.");
     }
 
     /** Returns whether no write precedes or follows the result. A conversion would cost a {@code Flow} its coroutine context. */

@@ -25,25 +25,35 @@ final class ReactorSupport {
 
     /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
     static Publisher<?> completingAfter(Publisher<?> result, AsyncType.PendingWrites writes) {
-        Mono<Void> written = Mono.defer(() -> {
-            writes.endEvictions();
-            return Mono.fromFuture(writes.drain(), true);
-        });
-        if (result instanceof Mono<?> mono) {
-            return mono.doOnSuccess(value -> writes.endEvictions())
-                    .doOnError(failure -> writes.endEvictions())
-                    .delayUntil(value -> written)
-                    .switchIfEmpty(written.then(Mono.empty()));
+        if (!writes.changesCaches()) {
+            return followedBy(result, Mono.defer(() -> Mono.fromFuture(writes.drain(), true)));
         }
-        return Flux.<Object>from(result)
-                .index((index, value) -> {
-                    if (index == 0) {
-                        writes.endEvictions(); // Spring 6 evicts before the first element
-                    }
-                    return value;
-                })
-                .doOnError(failure -> writes.endEvictions())
-                .doOnCancel(writes::cancel)
-                .concatWith(written.then(Mono.empty()));
+        return result instanceof Mono
+                ? Mono.defer(() -> (Mono<?>) underLocks(result, writes))
+                : Flux.defer(() -> underLocks(result, writes));
+    }
+
+    /** One subscription. */
+    private static Publisher<?> underLocks(Publisher<?> result, AsyncType.PendingWrites writes) {
+        AsyncType.Work work = writes.beginWork();
+        Mono<Void> locked = Mono.fromFuture(work.locked(), true);
+        return followedBy(
+                result instanceof Mono<?> mono
+                        ? locked.then(mono).doOnError(work::end).doOnCancel(work::cancel)
+                        : locked.thenMany(result).doOnError(work::end).doOnCancel(work::cancel),
+                Mono.defer(() -> {
+                    work.end(null);
+                    return Mono.fromFuture(writes.drain(), true);
+                }));
+    }
+
+    private static Publisher<?> followedBy(Publisher<?> result, Mono<Void> written) {
+        return result instanceof Mono<?> mono
+                ? mono.delayUntil(value -> written).switchIfEmpty(written.then(Mono.empty()))
+                : Flux.<Object>from(result).concatWith(written.then(Mono.empty()));
+    }
+
+    static boolean isReactor(Object result) {
+        return result instanceof Mono || result instanceof Flux;
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import java.lang.reflect.Method;
+import java.util.function.BiPredicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
@@ -12,7 +13,7 @@ import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvi
 import org.springframework.cache.jcache.interceptor.BeanFactoryJCacheOperationSourceAdvisor;
 
 /**
- * Adds an innermost advice to the methods with puts or evictions, so that their result or exception is known before the method's
+ * Adds an innermost advice to the methods with puts or evictions, so that their result is known before the method's
  * transaction commits, and declares the result types of each bean. Has no order, so that it runs after the proxies are created.
  */
 public final class ResultCapturePostProcessor implements BeanPostProcessor {
@@ -27,10 +28,14 @@ public final class ResultCapturePostProcessor implements BeanPostProcessor {
             for (Advisor advisor : proxy.getAdvisors()) {
                 if (advisor instanceof BeanFactoryCacheOperationSourceAdvisor
                         && advisor.getAdvice() instanceof GuardedCacheInterceptor interceptor) {
-                    addCapture(proxy, name, interceptor);
+                    addCapture(
+                            proxy,
+                            (method, type) ->
+                                    !interceptor.lateChanges(method, type).isEmpty());
                     interceptor.declareResultTypes(AopProxyUtils.ultimateTargetClass(bean));
                 } else if (advisor instanceof BeanFactoryJCacheOperationSourceAdvisor
                         && advisor.getAdvice() instanceof GuardedJCacheInterceptor interceptor) {
+                    addCapture(proxy, interceptor::changesCache);
                     interceptor.declareResultTypes(AopProxyUtils.ultimateTargetClass(bean));
                 }
             }
@@ -38,20 +43,16 @@ public final class ResultCapturePostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    private static void addCapture(Advised proxy, String name, GuardedCacheInterceptor interceptor) {
+    /** Without it, a commit locks all results of a cache in place of a key that is not known. */
+    private static void addCapture(Advised proxy, BiPredicate<Method, Class<?>> changesCache) {
         if (proxy.isFrozen()) {
-            interceptor
-                    .guards()
-                    .add(
-                            "The proxy of the bean '" + name
-                                    + "' is frozen, so Concord cannot lock a key from #result before the commit, and a crash can leave an old value. Do not freeze it, or take the keys from arguments");
             return;
         }
         proxy.addAdvisor(new DefaultPointcutAdvisor(
                 new StaticMethodMatcherPointcut() {
                     @Override
                     public boolean matches(Method method, Class<?> targetClass) {
-                        return !interceptor.lateChanges(method, targetClass).isEmpty();
+                        return changesCache.test(method, targetClass);
                     }
                 },
                 CAPTURE));

@@ -315,8 +315,7 @@ final class SpringCache extends JCacheCache {
 
     /** Returns the value as it is stored. */
     private Object beginPut(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
-        transactions.coordinator().afterPut(target, Objects.requireNonNull(key, "the key is null"));
-        return toStoredOrEvict(key, value, transaction);
+        return toStoredOrEvict(Objects.requireNonNull(key, "the key is null"), value, transaction);
     }
 
     private Object toStoredOrEvict(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
@@ -452,8 +451,8 @@ final class SpringCache extends JCacheCache {
                 LoggerFactory.getLogger(SpringCache.class)
                         .warn(
                                 "Cache '{}' gets values of {} from both direct puts and annotated methods, so this instance cannot tell which of them others have stored."
-                                        + " If an evicting method throws after a repository has committed, such an entry stays. Make those methods @Transactional, or use"
-                                        + " separate caches (see docs/transactions.md)",
+                                        + " If an evicting method throws after it has changed the database, such an entry stays."
+                                        + " Use separate caches (see docs/transactions.md)",
                                 getName(),
                                 type.getName());
             }

@@ -78,7 +78,8 @@ final class SpringTransactions {
     boolean suspendsTransaction(Method method, Class<?> targetClass) {
         TransactionDefinition definition = attributes.getTransactionAttribute(method, targetClass);
         return definition != null
-                && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                && (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                        || definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
                 && !TransactionNames.isOf(
                         method, targetClass, TransactionSynchronizationManager.getCurrentTransactionName());
     }
@@ -220,7 +221,6 @@ final class SpringTransactions {
     private final class Completion implements TransactionSynchronization {
         private final CacheTransaction scope;
         private final CacheTransaction.Mode mode;
-        private final @Nullable String name = TransactionSynchronizationManager.getCurrentTransactionName();
         private final Map<Object, Long> savepoints = new HashMap<>();
         private @Nullable RuntimeException failure;
 
@@ -242,7 +242,7 @@ final class SpringTransactions {
 
         Completion(CacheTransaction.Mode mode) {
             this.mode = mode;
-            this.scope = coordinator.begin(mode);
+            this.scope = coordinator.begin(mode, TransactionSynchronizationManager.getCurrentTransactionName());
         }
 
         @Override
@@ -252,6 +252,7 @@ final class SpringTransactions {
 
         @Override
         public void suspend() {
+            coordinator.beforeSuspension(scope);
             unbind();
         }
 
@@ -277,7 +278,7 @@ final class SpringTransactions {
         @Override
         public void beforeCommit(boolean isReadOnly) {
             if (!isReadOnly) {
-                coordinator.beforeCommit(scope, name);
+                coordinator.beforeCommit(scope);
             }
         }
 
@@ -336,7 +337,7 @@ final class SpringTransactions {
         public void afterCompletion(int status) {
             unbind();
             if (status != STATUS_COMMITTED && isOwnedBySpring && mode == CacheTransaction.Mode.READ_WRITE) {
-                coordinator.afterRollback(name);
+                coordinator.afterRollback(scope);
             }
             if (isInDoubt(status)) {
                 coordinator.afterUnknownOutcome(scope);

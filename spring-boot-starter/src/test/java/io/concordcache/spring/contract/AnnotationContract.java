@@ -78,7 +78,7 @@ interface AnnotationContract extends Contract {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JSR107") // Spring's @CacheRemove also removes after a failure
-    default void aFailedMethodNeitherPutsNorEvicts(Style style) {
+    default void differenceAFailedMethodLeavesNoOldValue(Style style) {
         String key = newKey();
         RuntimeException failure = new IllegalArgumentException("from the method");
         application().read(style, key, "loaded");
@@ -86,7 +86,9 @@ interface AnnotationContract extends Contract {
                 .isSameAs(failure);
         assertThatThrownBy(() -> result(style.evict(methods(), key, Source.failing(failure))))
                 .isSameAs(failure);
-        assertThat(application().read(style, key, "reloaded")).isEqualTo("loaded");
+        assertThat(application().read(style, key, "reloaded"))
+                .isEqualTo(subject().differs("reloaded", "loaded"));
+        assertThat(application().read(style, key, "unused")).isEqualTo(subject().differs("reloaded", "loaded"));
     }
 
     @ParameterizedTest

@@ -92,7 +92,7 @@ interface AsyncContract extends Contract {
         application().read(style, key, "old");
         Source update = Source.pending();
         CompletableFuture<String> eviction = style.evict(methods(), key, update);
-        assertThat(application().read(style, key, "early")).isEqualTo("old");
+        assertThat(application().read(style, key, "early")).isEqualTo(subject().differs("early", "old"));
         update.complete("done");
         result(eviction);
         assertThat(application().read(style, key, "new")).isEqualTo("new");
@@ -134,12 +134,13 @@ interface AsyncContract extends Contract {
     }
 
     @Test
-    default void aMonoWithoutASubscriberChangesNothing() {
+    default void differenceAMonoWithoutASubscriberPutsNothingButEvicts() {
         String key = newKey();
         application().read(Style.MONO, key, "first");
         var _ = methods().putMono(key, () -> Mono.just("put"));
         var _ = methods().evictMono(key, () -> Mono.just("evicted"));
-        assertThat(application().read(Style.MONO, key, "second")).isEqualTo("first");
+        assertThat(application().read(Style.MONO, key, "second"))
+                .isEqualTo(subject().differs("second", "first"));
     }
 
     @Test

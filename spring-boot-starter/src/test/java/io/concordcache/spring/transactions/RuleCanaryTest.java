@@ -38,9 +38,9 @@ class RuleCanaryTest {
             aCommitWithoutAnAnswerLeavesTheKeyLocked | CacheTransaction | changes.abandon(); | changes.release(false);
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
-            nobodyReadsTheOldValueAfterTheCommit | AnnotatedCall | holder.reserve(target, key); | ;
-            nobodyReadsTheOldValueAfterTheCommit | TransactionCoordinator | call.afterBegin(begun) | {}
-            nobodyReadsTheOldValueAfterTheCommit | InvocationScope | result = new Result(value); | ;
+            aKeyIsLockedWhileItsMethodRuns | GuardedCacheInterceptor | scope.lockAhead(); | ;
+            aRollbackDoesNotBringBackWhatAnotherCommitHasOutdated | AnnotatedCall | !mayHaveCommitted && | true &&
+            aCommitWithoutTheResultLocksAllResults | Precautions | holder.reserveResultsAtCommit(change.target()) | {}
             anOlderCommitDoesNotOverwriteANewerOne | CacheChanges | put.stamp) | Long.MAX_VALUE - 1)
             aPutStoresAnEntityAsItsFlushLeavesIt | PendingValue | State.NONE : State.CURRENT | State.NONE : State.AS_RETURNED
             aPutThatItsCallerChangesLeavesNoValue | PendingValue | State.NONE : State.CURRENT | State.CURRENT : State.CURRENT
@@ -48,8 +48,7 @@ class RuleCanaryTest {
             aDirectPutIsImmediateAndSurvivesTheTransaction | CacheChanges | update.keep(id); | ;
             aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped | SpringCache | transaction.putAtCommit( | transaction.put(
             aRefusedPutLeavesNoOldValue | CacheTarget | refused(key, e) | e
-            theEvictionsOfOneAnnotationTakeEffectTogether | InvocationWrites | evictions++; | ;
-            aTransactionCommitsInAnOutage | SpringTransactions | coordinator.beforeCommit(scope, name) | List<Runnable> locks = new ArrayList<>(); if (InvocationScope.current() != null) InvocationScope.current().predictChanges((cache, key) -> locks.add(() -> cache.remove(key))); locks.forEach(Runnable::run)
+            onlyMethodsThatChangeNoCacheRunInAnOutage | Precautions | throw first; | ;
             aWaiterRunsItsOwnMethodAfterAnothersFailure | SynchronizedLoad | else if (hasLed) | else if (true)
             aRefreshRunsInItsCallersThreadWhileOthersHit | SynchronizedLoad | return load(refresh) | return java.util.concurrent.CompletableFuture.supplyAsync(() -> load(refresh)).exceptionally(e -> hit).join()
             """)

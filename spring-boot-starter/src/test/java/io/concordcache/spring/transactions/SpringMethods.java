@@ -17,6 +17,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 @CacheConfig(cacheNames = "prices")
 public class SpringMethods implements AnnotatedMethods {
@@ -61,6 +62,18 @@ public class SpringMethods implements AnnotatedMethods {
     @CacheEvict(key = "#p0", beforeInvocation = true)
     public void evictEarly(Object key, Runnable body) {
         body.run();
+    }
+
+    @Override
+    @CacheRemove(cacheName = "prices", noEvictFor = SecurityException.class)
+    public void evictUnlessForbidden(@CacheKey Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @CacheEvict(key = "#p0")
+    public CompletableFuture<Object> evictLater(Object key, Supplier<CompletableFuture<Object>> body) {
+        return body.get();
     }
 
     @Override
@@ -237,5 +250,49 @@ public class SpringMethods implements AnnotatedMethods {
     @CacheEvict(cacheNames = "names", allEntries = true)
     public void renameAll(String key, Runnable body) {
         body.run();
+    }
+
+    @Caching(
+            evict = @CacheEvict(cacheNames = "pages", key = "#p0", beforeInvocation = true),
+            put = {@CachePut(cacheNames = "prices", key = "#p0"), @CachePut(cacheNames = "tokens", key = "#p0")})
+    public String changeThreeCaches(String key) {
+        return "new";
+    }
+
+    @CachePut(
+            cacheNames = {"prices", "pages"},
+            key = "#p0")
+    public String putBoth(String key) {
+        return "new";
+    }
+
+    @CacheEvict(key = "#p0", condition = "#result")
+    public boolean evictIf(String key, Supplier<Boolean> body) {
+        return body.get();
+    }
+
+    @CacheEvict(key = "#p0[0]")
+    public void evictFirst(List<String> entity, Runnable body) {
+        body.run();
+    }
+
+    @CacheEvict(key = "#p0")
+    public Mono<Object> evictMono(String key, Supplier<Mono<Object>> body) {
+        return body.get();
+    }
+
+    @CachePut(key = "#p0")
+    public Mono<Object> putMono(String key, Supplier<Mono<Object>> body) {
+        return body.get();
+    }
+
+    @CacheEvict(key = "#p0")
+    public Flux<Object> evictFlux(String key, Supplier<Flux<Object>> body) {
+        return body.get();
+    }
+
+    @Caching(evict = @CacheEvict(key = "#p0", beforeInvocation = true), cacheable = @Cacheable(key = "#p0"))
+    public Object reload(String key, Object row) {
+        return row;
     }
 }

@@ -9,7 +9,6 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.Boot;
 import io.concordcache.transactions.AnnotatedMethods;
-import io.concordcache.transactions.TransactionRulesContract;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The transaction rules with Spring Boot's defaults, and those for what only Spring has. */
-abstract class SpringRulesContract extends TransactionRulesContract {
+abstract class SpringRulesContract extends SpringLocksContract {
     @Configuration(proxyBeanMethods = false)
     @EnableCaching(proxyTargetClass = true)
     static class Defaults {}
@@ -69,6 +68,13 @@ abstract class SpringRulesContract extends TransactionRulesContract {
     }
 
     final AnnotationConfigApplicationContext startContext(ConcordCacheManager store, String... properties) {
+        AnnotationConfigApplicationContext context = newContext(store, configuration, properties);
+        opened.push(context);
+        return context;
+    }
+
+    static AnnotationConfigApplicationContext newContext(
+            ConcordCacheManager store, Class<?> configuration, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         Stream.of("prices", "counters", "tokens", "pages", "refreshed", "names")
                 .filter(name -> store.getCache(name) == null)
@@ -78,7 +84,6 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         context.register(Defaults.class, configuration, SpringMethods.class, ObservedTransactionManager.class);
         context.register(Configurations.getClasses(Boot.autoConfigurations("TransactionAutoConfiguration")));
         context.refresh();
-        opened.push(context);
         return context;
     }
 
@@ -96,7 +101,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         Map<String, BiConsumer<String, Runnable>> all = super.writers();
         all.put("key from the result", spring::evictByResult);
         all.put(
-                "key from the result, around a transaction",
+                "clear for a key from the result, around a transaction",
                 (key, body) -> spring.save(List.of(key), () -> spring.newTransaction(body)));
         all.put("JSR-107", spring::removeByJsr107);
         all.put(
@@ -212,12 +217,13 @@ abstract class SpringRulesContract extends TransactionRulesContract {
     }
 
     @Test
-    public void aPutFollowsItsOwnNewTransactionAndItsCondition() {
+    public void aPutFollowsItsOwnNewTransactionAndASkippedPutLeavesNoOldValue() {
         String key = newKey();
         rollBack(() -> spring.putInNewTransaction(key, "committed"));
-        spring.putUnlessNull(key);
-
         assertThat(read(key)).isEqualTo("committed");
+
+        spring.putUnlessNull(key);
+        assertIsReloaded(key, "unless");
     }
 
     @Test

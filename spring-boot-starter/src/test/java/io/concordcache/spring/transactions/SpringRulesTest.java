@@ -61,7 +61,7 @@ class SpringRulesTest {
         }
 
         @Test
-        public void aTransactionCommitsInAnOutage() throws IOException {
+        public void onlyMethodsThatChangeNoCacheRunInAnOutage() throws IOException {
             ConcordCachingProvider provider = new ConcordCachingProvider();
             opened.push(provider);
             SpringMethods client;
@@ -74,17 +74,27 @@ class SpringRulesTest {
             AtomicInteger commits = new AtomicInteger();
             Runnable write = () -> client.atCommit(commits::incrementAndGet);
 
-            assertThatThrownBy(() -> client.transactionalEvict("key", write))
-                    .matches(DeferredInvalidations::isTransient);
-            assertThatThrownBy(() -> client.transactionalPut("key", "new", write))
-                    .matches(DeferredInvalidations::isTransient);
+            Runnable change = commits::incrementAndGet;
+            for (Runnable call : List.<Runnable>of(
+                    () -> client.transactionalEvict("key", change),
+                    () -> client.transactionalPut("key", "new", change),
+                    () -> client.transactionalClear(change),
+                    () -> client.evictByResult("key", change),
+                    () -> client.removeByJsr107("key", change),
+                    () -> client.evict("key", change),
+                    () -> client.put("key", "new", change),
+                    () -> client.clear(change),
+                    () -> client.save(List.of("key"), change),
+                    () -> client.logIn("key", change))) {
+                assertThatThrownBy(call::run).matches(DeferredInvalidations::isTransient);
+            }
             client.newTransaction(() -> {
                 assertThat(List.of(client.get("key", () -> "new"), client.getOnce("key", () -> "new")))
                         .containsOnly("new");
                 write.run();
             });
 
-            assertThat(commits).hasValue(3);
+            assertThat(commits).hasValue(1);
         }
     }
 

@@ -62,11 +62,14 @@ public final class LockLanes implements AutoCloseable {
         return lanes.get(turn);
     }
 
-    private static @Nullable LockId idOf(Command command) {
-        if (command instanceof SoftLockCommand.SoftLock lock) {
-            return lock.id();
-        }
-        return command instanceof SoftLockCommand.SoftUnlock unlock ? unlock.id() : null;
+    static @Nullable LockId idOf(Command command) {
+        return switch (command) {
+            case SoftLockCommand.SoftLock lock -> lock.id();
+            case SoftLockCommand.SoftUnlock unlock -> unlock.id();
+            case SoftLockCommand.BeginUpdate begin -> begin.id();
+            case SoftLockCommand.EndUpdate end -> end.id();
+            default -> null;
+        };
     }
 
     /** Returns the sum over the lanes and the store's other group commits. */

@@ -112,7 +112,7 @@ public final class WritePipeline {
     }
 
     private CompletableFuture<List<Outcome>> send(Command command) {
-        return sendInLane(command, command instanceof SoftLockCommand.SoftLock lock ? lock.id() : null);
+        return sendInLane(command, command instanceof SoftLockCommand.SoftUnlock ? null : LockLanes.idOf(command));
     }
 
     /** @param lane null for the common queue */

@@ -1,0 +1,175 @@
+package io.concordcache.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.raft.member.StoreRole;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The part of the {@link TransactionRulesContract} about the locks that a method takes before it runs. */
+public abstract class LockAheadContract extends FailureRulesContract {
+    protected static final Runnable FAIL = () -> {
+        throw new IllegalStateException("no mail server");
+    };
+
+    protected LockAheadContract(StoreRole role) {
+        super(role);
+    }
+
+    /** Returns the annotated methods without a transaction, whose statements commit at once. */
+    protected Map<String, BiConsumer<String, Runnable>> autoCommitWriters() {
+        return Map.of(
+                "put",
+                (key, body) -> methods.put(key, "new", body),
+                "evict",
+                methods::evict,
+                "early evict",
+                methods::evictEarly,
+                "clear",
+                (key, body) -> methods.clear(body));
+    }
+
+    protected final String cachedKey() {
+        String key = newKey();
+        assertThat(List.of(read(key, "old"), read(key))).containsOnly("old");
+        return key;
+    }
+
+    /** Asserts that the next call misses, and the one after it hits. */
+    protected final void assertIsReloaded(String key, String description) {
+        assertThat(List.of(read(key, "new"), read(key))).as(description).containsOnly("new");
+    }
+
+    /** What others find while the method runs is what they would find after a crash. */
+    @Test
+    public void aKeyIsLockedWhileItsMethodRuns() {
+        autoCommitWriters().forEach((name, write) -> {
+            String key = cachedKey();
+            write.accept(key, () -> assertIsLocked(key, name));
+            assertIsReloaded(key, name);
+        });
+    }
+
+    @Test
+    public void aMethodThatThrowsAfterItsChangeLeavesNoOldValue() {
+        Runnable error = () -> {
+            throw new LinkageError("no mail server");
+        };
+        autoCommitWriters().forEach((name, write) -> {
+            for (Consumer<Runnable> caller : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+                for (Runnable failure : List.of(FAIL, error)) {
+                    String key = cachedKey();
+                    caller.accept(() -> {
+                        assertThatThrownBy(() -> write.accept(key, () -> {
+                                    methods.get(key, () -> "old");
+                                    failure.run();
+                                }))
+                                .hasMessage("no mail server");
+                        assertThat(methods.get(key, () -> "new")).as(name).isEqualTo("new");
+                    });
+                    assertIsReloaded(key, name);
+                }
+            }
+        });
+    }
+
+    @Test
+    public void overlappingPutsLeaveNoWrongValue() {
+        String key = cachedKey();
+        methods.put(key, "written first", () -> elsewhere(() -> methods.put(key, "new", NOTHING)));
+        assertIsReloaded(key, "overlapping");
+
+        methods.put(key, "alone", NOTHING);
+        assertThat(read(key)).isEqualTo("alone");
+    }
+
+    @Test
+    public void anEntrySurvivesTheRollbackOfAMethodThatThrows() {
+        for (Consumer<String> write : List.<Consumer<String>>of(
+                key -> methods.transactionalEvict(key, FAIL),
+                key -> methods.transactionalPut(key, "new", FAIL),
+                key -> methods.newTransaction(() -> methods.evict(key, FAIL)))) {
+            String key = cachedKey();
+            assertThatThrownBy(() -> write.accept(key)).hasMessage("no mail server");
+            assertThat(read(key)).isEqualTo("old");
+        }
+    }
+
+    @Test
+    public void aRollbackDoesNotBringBackWhatAnotherCommitHasOutdated() {
+        for (Consumer<String> commit : List.<Consumer<String>>of(
+                key -> methods.newTransaction(NOTHING),
+                key -> elsewhere(() -> methods.evict(key, NOTHING)),
+                key -> elsewhere(() -> methods.clear(NOTHING)))) {
+            String key = cachedKey();
+            assertThatThrownBy(() -> methods.transactionalEvict(key, () -> {
+                        commit.accept(key);
+                        FAIL.run();
+                    }))
+                    .hasMessage("no mail server");
+            assertIsReloaded(key, "after a commit");
+        }
+    }
+
+    @Test
+    public void anEntrySurvivesAnExceptionOfNoEvictFor() {
+        String key = cachedKey();
+        assertThatThrownBy(() -> methods.evictUnlessForbidden(key, () -> {
+                    assertIsLocked(key, "noEvictFor");
+                    throw new SecurityException();
+                }))
+                .isInstanceOf(SecurityException.class);
+        assertThat(read(key)).isEqualTo("old");
+
+        assertThatThrownBy(() -> methods.evictUnlessForbidden(key, FAIL)).hasMessage("no mail server");
+        assertIsReloaded(key, "another exception");
+    }
+
+    @Test
+    public void aKeyIsLockedUntilItsFutureEnds() {
+        for (Consumer<Runnable> caller : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+            for (Consumer<CompletableFuture<Object>> end : List.<Consumer<CompletableFuture<Object>>>of(
+                    work -> work.complete("done"),
+                    work -> work.completeExceptionally(new SQLException("duplicate key", "23505")),
+                    work -> work.cancel(false))) {
+                String key = cachedKey();
+                CompletableFuture<Object> work = new CompletableFuture<>();
+                caller.accept(() -> methods.evictLater(key, () -> work));
+                assertIsLocked(key, "pending");
+
+                end.accept(work);
+                assertIsReloaded(key, "ended");
+            }
+        }
+    }
+
+    /** Takes the least of several counts, because lease renewals are commands too. Counts only those for the home shard. */
+    protected final long commandsOf(Runnable before, Runnable work) {
+        return LongStream.range(0, 5)
+                .map(attempt -> {
+                    before.run();
+                    long start = manager.store().metrics().commit().commands();
+                    work.run();
+                    return manager.store().metrics().commit().commands() - start;
+                })
+                .min()
+                .orElseThrow();
+    }
+
+    @Test
+    public void aChangeWithoutATransactionCostsTwoReplicatedWrites() {
+        autoCommitWriters().forEach((name, write) -> {
+            String key = newKey();
+            assertThat(commandsOf(() -> read(key), () -> write.accept(key, NOTHING)))
+                    .as(name)
+                    .isLessThanOrEqualTo(2);
+        });
+    }
+}
