@@ -1,6 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.operation.CacheUpdate;
+import io.concordcache.jcache.operation.ConvertingKeys;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.LoadObserver;
 import io.concordcache.jcache.operation.Refresher;
@@ -252,7 +253,7 @@ public final class AnnotationSupport {
         int removed = cache.traced(
                 key == null ? "removeAll" : "remove",
                 () -> components.events.awaitingListeners(
-                        key, () -> update.remove(key == null ? null : components.codec.key(key))));
+                        key, () -> key == null ? update.remove(null) : removeEqual(update, key)));
         components.statistics.removed(removed, started);
         if (key == null) {
             notifyOfClear();
@@ -267,6 +268,21 @@ public final class AnnotationSupport {
         } catch (CacheException e) {
             return null;
         }
+    }
+
+    /** Once an entry with a legacy encoding is gone, a load uses the canonical one, so that must be locked too. */
+    private int removeEqual(CacheUpdate update, Object key) {
+        int removed = 0;
+        for (Bytes name : components.codec.presentAndNextKey(key)) {
+            removed += update.remove(name);
+        }
+        Predicate<Bytes> others = components.writes.convertingKeys().otherSpellings(List.of(key));
+        return others == null ? removed : removed + update.removeAlso(others);
+    }
+
+    /** See {@link ConvertingKeys#accept}. */
+    void acceptConvertingKeys(boolean areNormalized) {
+        components.writes.convertingKeys().accept(areNormalized);
     }
 
     /** See {@link CacheUpdate#removeSelected}. */

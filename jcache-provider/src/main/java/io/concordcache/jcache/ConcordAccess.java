@@ -114,6 +114,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
+    public void acceptConvertingKeys(boolean areNormalized) {
+        support.acceptConvertingKeys(areNormalized);
+    }
+
+    @Override
     public boolean holdsMethodResults() {
         return support.holdsMethodResults();
     }

@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.value.Bytes;
@@ -221,6 +222,31 @@ class LenientKeysTest extends JCacheFixture {
 
         assertThat(source.calls).containsExactly("load 1:Ann", "load 2:Bob", "write 3:Cy", "delete 1:A.");
         assertThat(created).containsExactly("1:null", "2:null", "3:null");
+    }
+
+    @Test
+    void everyWriteOfAKeyThatConvertsAFieldIsRefused() {
+        Email key = new Email("Ann");
+        List<Runnable> writes = List.of(
+                () -> cache.put(key, "a"),
+                () -> cache.put(List.of(key), "a"),
+                () -> cache.put(key, "a", ConcordCache.ETERNAL),
+                () -> cache.getAndPut(key, "a"),
+                () -> cache.putIfAbsent(key, "a"),
+                () -> cache.putAll(Map.of("plain", "a", key, "a")),
+                () -> cache.replace(key, "a"),
+                () -> cache.replace(key, "a", "b"),
+                () -> cache.replace(key, 1L, "b"),
+                () -> cache.getAndReplace(key, "a"),
+                () -> cache.invoke(key, (entry, arguments) -> {
+                    entry.setValue("a");
+                    return null;
+                }),
+                () -> cache.putAsync(key, "a").toCompletableFuture().join());
+        assertThat(writes)
+                .allSatisfy(write -> assertThatThrownBy(write::run)
+                        .hasMessageContainingAll("$Email", "letter case", "'address'", "constructor"));
+        assertThat(entries()).isEmpty();
     }
 
     @Test

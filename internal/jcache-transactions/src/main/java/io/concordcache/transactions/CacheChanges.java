@@ -249,6 +249,9 @@ final class CacheChanges {
         } else if (!kind.isReservation()) {
             saved.forget(id);
         }
+        if (key != null) {
+            discardSpellings(key);
+        }
         boolean isReserved = before != null && before.kind.isReservation() && !hadValue;
         removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence)); // in case the store fails
         boolean existed = !isReserved && update.remove(key);
@@ -262,6 +265,7 @@ final class CacheChanges {
             var _ = remove(key, Eviction.ANY_TIME, sequence);
         } else {
             values.remove(id);
+            discardSpellings(key);
             saved.forget(id);
             target.forgetDirectPut(access, key);
             removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
@@ -287,6 +291,7 @@ final class CacheChanges {
 
     void putAtCommit(Object key, Object value, long sequence) {
         target.recordDirectPut(access, key, value);
+        discardSpellings(key);
         values.put(access.id(key), new DeferredPut(access.copyKey(key), value, sequence));
     }
 
@@ -309,11 +314,10 @@ final class CacheChanges {
     boolean retain(GuardedLoad.Start load, Object value, Predicate<Object> store) {
         Removal removal = removalOf(load.id());
         Value own = values.get(load.id());
-        boolean mayBeStale = removal != null
-                && (removal.sequence > load.sequence()
-                        || (removal.key == null
-                                ? mayBeEvictedByClear(load.key())
-                                : removal.kind != Eviction.AFTER_WRITES));
+        boolean mayBeStale = mayHaveEvictedEqualKey(load.key())
+                || (removal != null
+                        && (removal.sequence > load.sequence()
+                                || (removal.key != null && removal.kind != Eviction.AFTER_WRITES)));
         if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
             return false;
         }
@@ -340,9 +344,17 @@ final class CacheChanges {
         return true;
     }
 
-    /** The clear may stand for the eviction of an equal key, which the transaction's writes can still follow. */
-    private boolean mayBeEvictedByClear(Object key) {
-        return KeyConversions.wouldClear(target, access, key);
+    /** The transaction's writes can still follow such an eviction. */
+    private boolean mayHaveEvictedEqualKey(Object key) {
+        return !removals.isEmpty() && KeyConversions.hasSpellings(target, access, key);
+    }
+
+    /** Forgets the values that may belong to another spelling of the key. */
+    private void discardSpellings(Object key) {
+        if (KeyConversions.hasSpellings(target, access, key)) {
+            values.values().removeIf(own -> own instanceof DeferredPut put ? key.equals(put.key) : own.value() != null);
+            saved.forgetAll();
+        }
     }
 
     /** Forgets the loads of a key, or of all, that the store would refuse. */

@@ -7,43 +7,50 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a change does if the {@code equals} of its key converts a field. Equal keys then have several entries, which only a clear reaches.
+ * Decides what a change does if the {@code equals} of its key converts a field. Equal keys then have several entries, which a clear reaches.
+ * Where a clear could do harm, the cache itself finds them by a scan.
  */
 final class KeyConversions {
     private KeyConversions() {}
 
     /** See {@link CacheTarget#mustClearFor}. */
     static boolean mustClear(CacheTarget target, Object key, boolean isDirectPut) {
-        KeyConversion conversion = find(target, key);
+        KeyConversion conversion = find(key);
         if (conversion == null) {
             return false;
         }
         try {
             return !Objects.equals(target.open(access -> mustClear(target, access, conversion, isDirectPut)), false);
         } catch (RuntimeException e) {
-            return CacheFailures.isOutage(e); // the clear is deferred; any other failure recurs in the change
+            // The clear is deferred; any other failure recurs in the change.
+            return CacheFailures.isOutage(e) && !target.hasNormalizedKeys();
         }
     }
 
     /** Like {@link #mustClear(CacheTarget, Object, boolean)}, without a warning. */
     static boolean wouldClear(CacheTarget target, CacheAccess access, Object key) {
-        return find(target, key) != null && access.comparesStoredForms() && target.mayClear(access, false);
+        return hasSpellings(target, access, key) && target.mayClear(access, false);
     }
 
-    private static @Nullable KeyConversion find(CacheTarget target, Object key) {
-        return Providers.CONCORD == null || target.hasNormalizedKeys() ? null : KeyMarshaller.findConversion(key);
+    /** Returns whether the change of an equal key may have another {@link CacheAccess#id}. */
+    static boolean hasSpellings(CacheTarget target, CacheAccess access, Object key) {
+        return !target.hasNormalizedKeys() && find(key) != null && access.comparesStoredForms();
+    }
+
+    private static @Nullable KeyConversion find(Object key) {
+        return Providers.CONCORD == null ? null : KeyMarshaller.findStoredConversion(key);
     }
 
     private static boolean mustClear(
             CacheTarget target, CacheAccess access, KeyConversion conversion, boolean isDirectPut) {
-        if (!access.comparesStoredForms()) {
+        access.acceptConvertingKeys(target.hasNormalizedKeys());
+        if (target.hasNormalizedKeys() || !access.comparesStoredForms()) {
             return false;
         }
         boolean clears = target.mayClear(access, isDirectPut);
         target.warnOfConversion(
                 clears,
-                () -> "Puts and evictions "
-                        + (clears ? "clear the whole cache '" : "can miss equal keys in the cache '")
+                () -> "Puts and evictions " + (clears ? "clear" : "scan") + " the whole cache '"
                         + target.name() + "', because " + conversion.describe()
                         + ", so that equal keys can be different entries. Use a key with one form, such as a record"
                         + " that normalizes the value in its constructor.");

@@ -167,6 +167,13 @@ public interface CacheAccess {
         return false;
     }
 
+    /**
+     * Lets puts store keys whose {@code equals} converts a field, which the JCache API otherwise refuses.
+     *
+     * @param areNormalized whether the application passes equal keys in only one form, so that a change need not search for others
+     */
+    default void acceptConvertingKeys(boolean areNormalized) {}
+
     /** Returns whether the cache is known to hold the results of annotated methods. */
     default boolean holdsMethodResults() {
         return false;

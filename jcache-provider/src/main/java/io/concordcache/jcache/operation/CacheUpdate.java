@@ -33,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -87,6 +88,9 @@ public final class CacheUpdate {
     /** Chooses the entries to remove while the whole cache is locked. */
     private UnaryOperator<List<Bytes>> selection = UnaryOperator.identity();
 
+    /** Matches the entries that are removed whatever the selection is. */
+    private Predicate<Bytes> required = keys::contains;
+
     private final LongSupplier nanoTime;
 
     /** The keys whose lock was rejected, for example because they are too large. They are only removed. */
@@ -132,13 +136,20 @@ public final class CacheUpdate {
         wholeCache = true;
         hasSelectedAll = true;
         selection = chunk -> {
-            List<Bytes> chosen = Stream.concat(chunk.stream().filter(keys::contains), selected.apply(chunk).stream())
+            List<Bytes> chosen = Stream.concat(chunk.stream().filter(required), selected.apply(chunk).stream())
                     .distinct()
                     .toList();
             hasSelectedAll &= chosen.size() == chunk.size();
             return chosen;
         };
         return isWholeLocked ? 0 : lockAll();
+    }
+
+    /** Locks the whole cache, and removes the matching keys besides those that were removed so far. Returns the number of entries. */
+    public int removeAlso(Predicate<Bytes> matches) {
+        required = required.or(matches);
+        kept.removeIf(matches);
+        return wholeCache ? lockAll() : removeSelected(_ -> List.of());
     }
 
     /** Reads the entries of keys that are about to be removed, for {@link #restoration}. */

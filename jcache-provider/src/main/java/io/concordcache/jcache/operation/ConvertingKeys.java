@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConvertingKeys {
     private final EntryCodec<?, ?> codec;
     private final String cacheName;
-    private volatile boolean areAccepted = true;
+    private volatile boolean areAccepted;
     private volatile boolean areNormalized;
 
     ConvertingKeys(EntryCodec<?, ?> codec, String cacheName) {

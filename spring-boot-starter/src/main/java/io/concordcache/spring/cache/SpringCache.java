@@ -5,7 +5,6 @@ import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.marshal.inspect.ValueType;
-import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.CacheTarget;
@@ -279,14 +278,13 @@ final class SpringCache extends JCacheCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         CacheTransaction transaction = transaction();
+        boolean mustClear = target.mustClearFor(key, true);
         if (transaction != null && transactions.isAnnotationPut(getName())) {
             putGuarded(key, value, transaction);
             return;
         }
-        // An annotation's put that arrives here may store the result of a miss.
-        if (KeyMarshaller.findConversion(key) != null
-                && !transactions.isAnnotationPut(getName())
-                && target.mustClearFor(key, true)) {
+        // An annotation's put that arrives here may store the result of a miss, so it only removes the equal keys.
+        if (mustClear && !transactions.isAnnotationPut(getName())) {
             clear();
             var _ = toStoreValue(value); // rejects null if the cache does
             return;
@@ -342,6 +340,7 @@ final class SpringCache extends JCacheCache {
             put(key, value);
             return null;
         }
+        var _ = target.mustClearFor(key, true); // lets the cache accept a key that converts a field
         cache.run(opened -> target.recordDirectValue(Providers.access(opened), value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
         var _ = transactions.coordinator().storeNow(transaction, target, key, () -> {

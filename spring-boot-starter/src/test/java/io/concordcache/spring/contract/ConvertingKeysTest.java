@@ -3,7 +3,17 @@ package io.concordcache.spring.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.marshal.ClassFilter;
+import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.member.StoreRole;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.spring.Boot;
 import java.io.IOException;
 import java.io.Serializable;
@@ -14,6 +24,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,14 +42,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -364,7 +378,7 @@ class ConvertingKeysTest {
     void aClearRemovesEveryFormOfAKey(StoreRole role) {
         Cache cache = new Subject(role).cache();
         List<Object> keys = List.of(ANN, LOWER_ANN, new LazyEmail("Bob"));
-        keys.forEach(key -> cache.put(key, "old"));
+        keys.forEach(key -> cache.putIfAbsent(key, "old"));
         cache.clear();
         assertThat((Iterable<?>) cache.getNativeCache()).isEmpty();
     }
@@ -408,24 +422,120 @@ class ConvertingKeysTest {
         assertThat(subject.read(new Email("bob"), "a miss")).isEqualTo("bob");
     }
 
-    private static void assertOnlyWarns(Subject subject, Runnable removal) {
+    private static void assertReachesOnlyEqualKeys(Subject subject, Runnable removal) {
+        Cache cache = subject.cache();
         assertThat(subject.warningsDuring(() -> {
-                    subject.cache().put(new Email("Bob"), "bob");
-                    subject.cache().put(ANN, "ann");
+                    cache.put(new Email("Bob"), "bob");
+                    cache.put(LOWER_ANN, "first");
+                    cache.put(ANN, "second");
+                    assertThat(cache.get(LOWER_ANN)).isNull();
+                    assertThat(cache.get(ANN, String.class)).isEqualTo("second");
                     removal.run();
                 }))
                 .singleElement()
                 .asString()
-                .contains("can miss", "$Email");
-        assertThat(subject.cache().get(ANN)).isNull();
-        assertThat(subject.cache().get(new Email("Bob"), String.class)).isEqualTo("bob");
+                .contains("scan", "$Email");
+        assertThat(cache.get(ANN)).isNull();
+
+        cache.put(ANN, "third");
+        subject.inTransaction(() -> {
+            removal.run();
+            assertThat(cache.get(ANN)).isNull();
+        });
+        assertThat(cache.get(ANN)).isNull();
+        assertThat(cache.get(new Email("Bob"), String.class)).isEqualTo("bob");
     }
 
     @ParameterizedTest
     @FieldSource("ROLES")
-    void aCacheOfDirectPutsOnlyWarns(StoreRole role) {
+    void aCacheOfDirectPutsLosesOnlyEqualKeys(StoreRole role) {
         Subject subject = new Subject(role);
-        assertOnlyWarns(subject, () -> subject.cache().evict(ANN));
+        assertReachesOnlyEqualKeys(subject, () -> subject.cache().evict(LOWER_ANN));
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void aPutThroughAnInterceptorOfTheApplicationReachesEveryEqualKey(StoreRole role) {
+        Subject subject = new Subject(role);
+        CacheInterceptor interceptor = new CacheInterceptor();
+        interceptor.setCacheOperationSources(new AnnotationCacheOperationSource());
+        interceptor.setCacheManager(subject.context.getBean(CacheManager.class));
+        interceptor.setBeanFactory(subject.context);
+        interceptor.afterSingletonsInstantiated();
+        ProxyFactory proxies = new ProxyFactory(new Methods());
+        proxies.addAdvice(interceptor);
+        Methods methods = (Methods) proxies.getProxy();
+
+        methods.read(subject.name, ANN, () -> "old");
+        assertThat(methods.read(subject.name, ANN, () -> "a miss")).isEqualTo("old");
+        methods.put(subject.name, LOWER_ANN, "new");
+        assertThat(methods.read(subject.name, LOWER_ANN, () -> "a miss")).isEqualTo("new");
+        assertThat(methods.read(subject.name, ANN, () -> "new")).isEqualTo("new");
+    }
+
+    record Customer(long id, String label) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Customer that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(id);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void keysThatIgnoreAFieldShareAnEntryWithoutAClear(StoreRole role) {
+        Subject subject = new Subject(role);
+        for (Function<Customer, Object> key :
+                List.<Function<Customer, Object>>of(customer -> customer, customer -> new SimpleKey(7, customer))) {
+            subject.read(key.apply(new Customer(2, "Ann")), "other");
+            subject.read(key.apply(new Customer(1, "Ann")), "first");
+            assertThat(subject.read(key.apply(new Customer(1, "Anne")), "a miss"))
+                    .isEqualTo("first");
+            subject.evict(key.apply(new Customer(1, "A.")));
+            assertThat(subject.read(key.apply(new Customer(1, "Ann")), "second"))
+                    .isEqualTo("second");
+            subject.methods().putInTransaction(subject.name, key.apply(new Customer(1, null)), "third");
+            assertThat(subject.read(key.apply(new Customer(1, "Ann")), "a miss"))
+                    .isEqualTo("third");
+            assertThat(subject.read(key.apply(new Customer(2, "Bob")), "a miss"))
+                    .isEqualTo("other");
+        }
+    }
+
+    /** Stores a key with all its fields, as 0.7.0 does. */
+    private static void putAsBefore(Subject subject, Object key, String value) {
+        CacheStore store = subject.context
+                .getBean(javax.cache.CacheManager.class)
+                .unwrap(StoreHolder.class)
+                .store();
+        Marshaller before =
+                new StandardMarshaller(ClassFilter.forTypes(Customer.class), Customer.class.getClassLoader());
+        store.execute(new Command.Write(
+                store.cache(subject.name).id(),
+                Bytes.wrap(before.marshal(key)),
+                Condition.ANY,
+                new Mutation.Put(Bytes.wrap(before.marshal(value)), Expiry.ETERNAL)));
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void anEvictionOfAnEntryOfThePreviousReleaseKeepsOutLoadsUntilTheCommit(StoreRole role) {
+        Subject subject = new Subject(role);
+        subject.read(new Customer(2, "Bob"), "other");
+        putAsBefore(subject, new Customer(1, "Ann"), "old");
+        Waits.eventually(() -> assertThat(subject.cache().get(new Customer(1, "Anne"), String.class))
+                .isEqualTo("old"));
+
+        subject.inTransaction(() -> {
+            subject.evict(new Customer(1, "A."));
+            CompletableFuture.runAsync(() -> subject.read(new Customer(1, "Anne"), "before the commit"))
+                    .join();
+        });
+        assertThat(subject.read(new Customer(1, "Ann"), "new")).isEqualTo("new");
     }
 
     /** Counts the deletions. */
@@ -454,7 +564,7 @@ class ConvertingKeysTest {
 
     @ParameterizedTest
     @FieldSource("ROLES")
-    void aWriteThroughCacheOnlyWarns(StoreRole role) {
+    void aWriteThroughCacheLosesOnlyEqualKeys(StoreRole role) {
         Subject subject = new Subject(role);
         Writer writer = new Writer();
         subject.context
@@ -465,8 +575,14 @@ class ConvertingKeysTest {
                                 .setWriteThrough(true)
                                 .setCacheWriterFactory(FactoryBuilder.factoryOf(writer)));
         subject.read("a result", "of a method");
-        assertOnlyWarns(subject, () -> subject.evict(ANN));
-        assertThat(writer.deletions).hasValue(1);
+        assertReachesOnlyEqualKeys(subject, () -> subject.evict(LOWER_ANN));
+        assertThat(writer.deletions).hasValue(2);
+
+        subject.inTransaction(() -> {
+            subject.evict(LOWER_ANN);
+            subject.read(ANN, "before the write");
+        });
+        assertThat(subject.read(ANN, "after it")).isEqualTo("after it");
     }
 
     private static ObjectIdentity document(Serializable id) {
