@@ -137,13 +137,14 @@ public abstract class CacheTarget {
 
     /** Returns whether a precaution may remove the key, or some entries if it is null. Never fails. */
     final boolean mayBeResult(@Nullable Object key) {
-        if (key == null || !tracksOrigins()) {
-            return mayHoldResults();
+        boolean holdsResults = mayHoldResults();
+        if (key == null || (holdsResults && !hasDirectPuts)) {
+            return holdsResults;
         }
         try {
             return !Objects.equals(
                     open(access -> directPuts().isResult(access.hash(key))
-                            || (mayHoldResults() && !isDirectPut(access, access.id(key)))),
+                            || (holdsResults && !isDirectPut(access, access.id(key)))),
                     false);
         } catch (RuntimeException e) {
             return !hasDirectPuts || !CacheFailures.isOutage(e);

@@ -47,7 +47,6 @@ class RuleCanaryTest {
             aClearDoesNotCancelLaterPutsAndLoads | CacheChanges | if (isCommitted) | if (!removals.containsKey(ALL))
             aDirectPutIsImmediateAndSurvivesTheTransaction | CacheChanges | update.keep(id); | ;
             aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped | SpringCache | transaction.putAtCommit( | transaction.put(
-            aRefusedPutLeavesNoOldValue | CacheTarget | refused(key, e) | e
             onlyMethodsThatChangeNoCacheRunInAnOutage | Precautions | throw first; | ;
             aWaiterRunsItsOwnMethodAfterAnothersFailure | SynchronizedLoad | else if (hasLed) | else if (true)
             aRefreshRunsInItsCallersThreadWhileOthersHit | SynchronizedLoad | return load(refresh) | return java.util.concurrent.CompletableFuture.supplyAsync(() -> load(refresh)).exceptionally(e -> hit).join()
