@@ -96,12 +96,15 @@ public final class ConcordIntegrator implements Integrator {
         }
     }
 
+    /** The default of replica-lag may come from the setting of the annotations. */
+    private static boolean hasSettings(Map<String, ?> settings) {
+        return settings.keySet().stream()
+                .anyMatch(key -> key.startsWith(RegionSettings.PREFIX) && !key.endsWith(".replica-lag"));
+    }
+
     /** Not a warning, because a profile for tests often disables the cache and inherits its settings. */
     private static void reportDisabled(Map<String, Object> settings) {
-        // The starter derives replica-lag from a setting of Spring's caches.
-        boolean hasSettings = settings.keySet().stream()
-                .anyMatch(key -> key.startsWith(RegionSettings.PREFIX) && !key.endsWith(".replica-lag"));
-        if (!hasSettings && !RegionFactorySelector.namesConcord(settings)) {
+        if (!hasSettings(settings) && !RegionFactorySelector.namesConcord(settings)) {
             return;
         }
         Object enabled = settings.get(RegionFactorySelector.SECOND_LEVEL_CACHE);
@@ -133,8 +136,7 @@ public final class ConcordIntegrator implements Integrator {
         if (config.isRequired()) {
             throw config.notActive("uses " + active, remedy);
         }
-        if (!config.defaults().isEmpty()
-                || settings.keySet().stream().anyMatch(key -> key.startsWith(RegionSettings.PREFIX))) {
+        if (hasSettings(config.defaults()) || hasSettings(settings)) {
             LOG.warn(
                     "The settings {}* have no effect, because the second-level cache is {}. {}",
                     RegionSettings.PREFIX,

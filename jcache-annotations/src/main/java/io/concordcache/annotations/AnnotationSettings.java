@@ -19,39 +19,26 @@ import org.jspecify.annotations.Nullable;
  * @param statistics whether per-method statistics are published as MXBeans in the domain
  *     {@code io.concordcache.annotations}: property {@code statistics}, {@code true} or {@code false}; default
  *     {@code false}
- * @param snapshotAge the maximum age of a transaction's database snapshot, for isolation levels above read committed. A
- *     result computed in a transaction is not cached if its key was written within that time: property
- *     {@code snapshot-age-millis}, 0 or more; default 0
  * @param onUnavailable how a {@code @CacheResult} method behaves while Concord's store is unavailable: property
  *     {@code on-unavailable}, {@code run-method} or {@code fail}; default {@code run-method}
- * @param replicaLag the maximum lag of the read replicas that {@code @CacheResult} methods may read. No result is cached if its key was written
- *     within that time: property {@code replica-lag-millis}, 0 or more; default 0
  * @param readTimeout how long a {@code @CacheResult} lookup waits for Concord's cluster before {@code onUnavailable} applies: property
  *     {@code read-timeout-millis}, 1 to 60000, {@code auto} (zero: 100 ms, or more on a slow network) or {@code off} (null); default {@code off}
  */
 public record AnnotationSettings(
         CreateCaches createCaches,
         boolean statistics,
-        Duration snapshotAge,
         OnUnavailable onUnavailable,
-        Duration replicaLag,
         @Nullable Duration readTimeout) {
     /** The prefix of the system properties. */
     public static final String PREFIX = "jcache.annotations.";
 
     private static final String CREATE_CACHES = PREFIX + "create-caches";
     private static final String STATISTICS = PREFIX + "statistics";
-
-    private static final String SNAPSHOT_AGE = PREFIX + "snapshot-age-millis";
-
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
-
-    private static final String REPLICA_LAG = PREFIX + "replica-lag-millis";
     private static final String READ_TIMEOUT = PREFIX + "read-timeout-millis";
 
     /** The names of all properties, with their prefix. */
-    public static final List<String> PROPERTY_NAMES =
-            List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE, REPLICA_LAG, READ_TIMEOUT);
+    public static final List<String> PROPERTY_NAMES = List.of(CREATE_CACHES, STATISTICS, ON_UNAVAILABLE, READ_TIMEOUT);
 
     /** The settings that apply when no property is set. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.ALL, false);
@@ -78,46 +65,24 @@ public record AnnotationSettings(
      * Validates the settings.
      *
      * @throws NullPointerException if an argument other than {@code readTimeout} is null
-     * @throws IllegalArgumentException if a duration is negative, or {@code readTimeout} exceeds a minute
+     * @throws IllegalArgumentException if {@code readTimeout} is negative or exceeds a minute
      */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
         Objects.requireNonNull(onUnavailable, "onUnavailable is null");
-        if (snapshotAge.isNegative()) {
-            throw new IllegalArgumentException("snapshotAge must not be negative: " + snapshotAge);
-        }
-        if (replicaLag.isNegative()) {
-            throw new IllegalArgumentException("replicaLag must not be negative: " + replicaLag);
-        }
         if (readTimeout != null && (readTimeout.isNegative() || readTimeout.compareTo(Duration.ofMinutes(1)) > 0)) {
             throw new IllegalArgumentException("readTimeout must be between zero and a minute: " + readTimeout);
         }
     }
 
     /** Creates settings without a read timeout. */
-    public AnnotationSettings(
-            CreateCaches createCaches,
-            boolean statistics,
-            Duration snapshotAge,
-            OnUnavailable onUnavailable,
-            Duration replicaLag) {
-        this(createCaches, statistics, snapshotAge, onUnavailable, replicaLag, null);
+    public AnnotationSettings(CreateCaches createCaches, boolean statistics, OnUnavailable onUnavailable) {
+        this(createCaches, statistics, onUnavailable, null);
     }
 
-    /** Creates settings for a database without read replicas. */
-    public AnnotationSettings(
-            CreateCaches createCaches, boolean statistics, Duration snapshotAge, OnUnavailable onUnavailable) {
-        this(createCaches, statistics, snapshotAge, onUnavailable, Duration.ZERO);
-    }
-
-    /** Creates settings that use {@link OnUnavailable#RUN_METHOD}. */
-    public AnnotationSettings(CreateCaches createCaches, boolean statistics, Duration snapshotAge) {
-        this(createCaches, statistics, snapshotAge, OnUnavailable.RUN_METHOD);
-    }
-
-    /** Creates settings for read-committed transactions that use {@link OnUnavailable#RUN_METHOD}. */
+    /** Creates settings that also use {@link OnUnavailable#RUN_METHOD}. */
     public AnnotationSettings(CreateCaches createCaches, boolean statistics) {
-        this(createCaches, statistics, Duration.ZERO);
+        this(createCaches, statistics, OnUnavailable.RUN_METHOD);
     }
 
     /**
@@ -136,9 +101,7 @@ public record AnnotationSettings(
         return new AnnotationSettings(
                 createCaches(properties.getProperty(CREATE_CACHES, "all")),
                 statistics(properties.getProperty(STATISTICS, "false")),
-                millis(properties, SNAPSHOT_AGE),
                 onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")),
-                millis(properties, REPLICA_LAG),
                 readTimeout(properties.getProperty(READ_TIMEOUT, "off")));
     }
 
@@ -163,15 +126,6 @@ public record AnnotationSettings(
                 throw new IllegalArgumentException(
                         ON_UNAVAILABLE + " is '" + text + "'; it must be run-method or fail");
         };
-    }
-
-    private static Duration millis(Properties properties, String name) {
-        String text = properties.getProperty(name, "0");
-        if (!text.matches("[0-9]{1,12}")) {
-            throw new IllegalArgumentException(
-                    name + " is '" + text + "'; it must be a number of milliseconds, such as 30000");
-        }
-        return Duration.ofMillis(Long.parseLong(text));
     }
 
     private static CreateCaches createCaches(String text) {

@@ -34,7 +34,7 @@ public final class CacheMethods implements AutoCloseable {
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
         this.shared = new CacheResultHandler.Shared(
-                new TransactionScopes(components, settings),
+                new TransactionScopes(components),
                 new AsyncCompletions(),
                 new SingleFlight(),
                 new OutagePolicy(settings.onUnavailable(), settings.readTimeout()));
@@ -78,10 +78,10 @@ public final class CacheMethods implements AutoCloseable {
 
     /**
      * Tells the caches that a transaction has begun on the calling thread, so that they know the age of its data, and lock the keys of the annotated
-     * methods that have called it before it commits. Otherwise a transaction is noticed at its first annotated call. Does nothing outside a transaction.
+     * methods that have called it before it commits. Otherwise a transaction is noticed at its first annotated call, and its {@link Transactions#age} applies. Does nothing outside a transaction.
      */
     public void joinTransaction() {
-        var _ = shared.transactions().join();
+        var _ = shared.transactions().joinAtStart();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.util.List;
 import java.util.Set;
 import javax.cache.CacheManager;
 
@@ -24,6 +25,11 @@ public interface Components {
     /** Returns the classes of the application's beans, to find those that inherit the same method. The result is kept. */
     default Set<Class<?>> beanClasses() {
         return Set.of();
+    }
+
+    /** Returns the application's JDBC data sources, never null. Called at the first miss; the result is kept. */
+    default List<?> dataSources() {
+        return List.of();
     }
 
     /** Returns the application's transactions, never null. Called at the first miss or update; the result is kept. */

@@ -180,7 +180,7 @@ final class PutRemoveHandler<A extends Annotation> {
 
         /** Like {@link #put}, for a value that may only have been read. */
         boolean reload(CacheTarget into, Object value) {
-            return store(into, value, (transaction, known) -> transaction.reload(into, known, value));
+            return store(into, value, (transaction, known) -> transaction.put(into, known, value));
         }
 
         private boolean store(CacheTarget into, Object value, BiConsumer<CacheTransaction, Object> inTransaction) {

@@ -1,11 +1,14 @@
 package io.concordcache.annotations;
 
+import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.AnnotatedCall;
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.PersistenceContexts;
 import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +22,10 @@ final class TransactionScopes {
     private final Map<Object, CacheTransaction> open = new ConcurrentHashMap<>();
     private volatile @Nullable Transactions transactions;
 
-    TransactionScopes(Components components, AnnotationSettings settings) {
+    TransactionScopes(Components components) {
         this.components = components;
-        this.coordinator = new TransactionCoordinator(settings.snapshotAge());
-        this.replicaLag = SourceLag.constant(settings.replicaLag());
+        this.coordinator = new TransactionCoordinator(PersistenceContexts.UNKNOWN);
+        this.replicaLag = new ReplicaLag(components);
     }
 
     private Transactions transactions() {
@@ -54,12 +57,22 @@ final class TransactionScopes {
     /** Returns the state of the calling thread's transaction, or null outside a transaction. */
     @Nullable
     CacheTransaction join() {
+        return joinSince(() -> new ReadMark(transactions().age()));
+    }
+
+    /** Like {@link #join()}, for a transaction that has not read anything yet, unless it is already known. */
+    @Nullable
+    CacheTransaction joinAtStart() {
+        return joinSince(coordinator::mark);
+    }
+
+    private @Nullable CacheTransaction joinSince(Supplier<ReadMark> start) {
         Object current = transactions().current();
         CacheTransaction known = current == null ? null : open.get(current);
         if (current == null || known != null) {
             return known;
         }
-        CacheTransaction scope = coordinator.begin(CacheTransaction.Mode.READ_WRITE);
+        CacheTransaction scope = coordinator.begin(CacheTransaction.Mode.READ_WRITE, null, start.get());
         boolean isRegistered = false;
         try {
             known = open.putIfAbsent(current, scope);
@@ -87,6 +100,7 @@ final class TransactionScopes {
     /** See {@link CacheMethods#observeCommit}. */
     @Nullable
     Object observeCommit(Invocation transactional) throws Exception {
+        var _ = join(); // the method may take part in a transaction that has begun unnoticed
         AnnotatedCall call =
                 new AnnotatedCall(coordinator, null, name -> false); // without changes, it needs no completion
         call.enter();

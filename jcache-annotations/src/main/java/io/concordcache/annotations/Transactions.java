@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,14 @@ public interface Transactions {
      */
     @Nullable
     Object current();
+
+    /**
+     * Returns how long ago the calling thread's transaction began, at most. Its results are not cached if their keys have changed within that time.
+     * The default is five minutes, the longest default timeout of the Jakarta EE servers.
+     */
+    default Duration age() {
+        return Duration.ofMinutes(5);
+    }
 
     /**
      * Registers an action to run when the calling thread's transaction completes.

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -90,6 +91,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** The hit listener for the lookups of annotated methods. */
     final ResultFilter<K> results;
 
+    /** Null unless an annotation has used this cache through Spring's own adapter. Each such call sets it on its thread. */
+    @Nullable
+    Redirection redirection;
+
     ConcordCache(
             ConcordCacheManager manager,
             CacheInfo info,
@@ -107,7 +112,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         results = new ResultFilter<>(
                 manager.node().store(),
                 DefinitionPoller.of(manager.node()).resultFloors(),
-                components.client,
+                reads.results(),
                 info,
                 components.refreshByLoader);
     }
@@ -153,11 +158,26 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         }
     }
 
+    private Redirection.@Nullable Target redirected(boolean isWrite) {
+        Redirection known = redirection;
+        return known == null ? null : known.targetOf(this, isWrite);
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"
+    }) // Spring's adapter expects any object, or null
+    private static <T> T cast(@Nullable Object value) {
+        return (T) value;
+    }
+
     // Reading
 
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V get(K key) {
+        Redirection.Target other = redirected(false);
+        if (other != null) {
+            return ConcordCache.<V>cast(other.lookUp(key));
+        }
         return read(key, null, components.refreshByLoader, null);
     }
 
@@ -174,8 +194,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         V value = deadline == null ? reads.find(key, level, hits) : reads.findWithin(deadline, key, level, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
-                ? events.<@Nullable V>awaitingListeners(
-                        key, () -> components.loads.readThrough(key, ReadPath.expectedBy(hits)))
+                ? events.<@Nullable V>awaitingListeners(key, () -> components.loads.readThrough(key, hits))
                 : value;
     }
 
@@ -231,6 +250,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     @Override
     public void put(K key, V value) {
+        Redirection.Target other = redirected(true);
+        if (other != null) {
+            other.store(key, value);
+            return;
+        }
         checkOpen(key);
         long started = statistics.start();
         count(events.awaitingListeners(key, () -> writes.put(key, value, Returning.NOTHING)), started);
@@ -290,6 +314,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     @Override
     public boolean remove(K key) {
+        Redirection.Target other = redirected(true);
+        if (other != null) {
+            other.remove(key);
+            return false; // an annotation ignores it
+        }
         checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, Returning.NOTHING));
@@ -360,6 +389,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
 
     @Override
     public void removeAll() {
+        Redirection.Target other = redirected(true);
+        if (other != null) {
+            other.remove(null);
+            return;
+        }
         checkOpen();
         writes.fenceLoads();
         writes.forChunksOfKeys(this::removeAll);
@@ -384,6 +418,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     @SuppressWarnings("NullAway") // the processor's result may be null
     public <T> T invoke(K key, EntryProcessor<K, V, T> entryProcessor, Object... arguments) {
+        Redirection.Target other = redirected(false);
+        if (other != null && arguments.length == 1 && arguments[0] instanceof Callable<?> loader) {
+            return ConcordCache.<T>cast(other.load(key, loader));
+        }
         checkOpen(key);
         Objects.requireNonNull(key, "the key is null");
         Objects.requireNonNull(entryProcessor, "the entry processor is null");
@@ -482,8 +520,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value != null
                 ? value
-                : events.<@Nullable V>awaitingListeners(
-                        key, () -> components.loads.load(key, loader, ReadPath.expectedBy(hits)));
+                : events.<@Nullable V>awaitingListeners(key, () -> components.loads.load(key, loader, hits));
     }
 
     /**

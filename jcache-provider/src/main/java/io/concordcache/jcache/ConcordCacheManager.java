@@ -182,11 +182,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     private DefinitionPoller poller() {
-        return poller(node());
-    }
-
-    private static DefinitionPoller poller(NodeRegistry.Node node) {
-        return node.shared(DefinitionPoller.class, () -> new DefinitionPoller(node.store()));
+        return DefinitionPoller.of(node());
     }
 
     AsyncThreads asyncThreads() {
@@ -689,7 +685,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         openCaches().forEach(CacheComponents::close);
         NodeRegistry.Node open = pendingStore.nodeIfOpen();
         if (open != null) {
-            poller(open).remove(this);
+            DefinitionPoller.of(open).remove(this);
         }
         provider.closedCaches(uri).putAll(openedIds);
         provider.unregister(this);

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
@@ -7,6 +8,10 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ProviderSupport;
 import java.io.NotSerializableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,30 @@ public final class ConcordSupport implements ProviderSupport {
     @Override
     public @Nullable Object mark(CacheManager manager) {
         return manager instanceof ConcordCacheManager concord ? concord.mark() : null;
+    }
+
+    /** The property declares that there is a replica, which Concord may be unable to find. */
+    @Override
+    public Function<List<?>, Duration> replicaLag() {
+        Duration declared = ReplicaLagSetting.read(Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), ConcordSupport.class.getClassLoader()));
+        if (declared != null || !hasJdbc()) {
+            return _ -> declared == null ? Duration.ZERO : declared;
+        }
+        ReplicaFinder finder = new ReplicaFinder();
+        return sources -> finder.mayHaveReplica(sources) ? ReplicaLagSetting.DEFAULT : Duration.ZERO;
+    }
+
+    /** Applies to the calling thread's next calls of this instance. */
+    public static void redirect(ConcordCache<?, ?> cache, Redirection redirection) {
+        if (cache.redirection == null) {
+            cache.redirection = redirection;
+        }
+    }
+
+    /** An application on the module path may lack it. */
+    private static boolean hasJdbc() {
+        return ModuleLayer.boot().findModule("java.sql").isPresent();
     }
 
     @Override
@@ -48,10 +77,9 @@ public final class ConcordSupport implements ProviderSupport {
                                 && rejected.reason() == RequestRejectedException.Reason.KEY_TOO_LARGE));
     }
 
-    /** An application on the module path may lack JDBC. */
     @Override
     public boolean isCommitOutcomeUnknown(Throwable failure) {
-        return ModuleLayer.boot().findModule("java.sql").isPresent() && CommitFailures.isOutcomeUnknown(failure);
+        return hasJdbc() && CommitFailures.isOutcomeUnknown(failure);
     }
 
     @Override

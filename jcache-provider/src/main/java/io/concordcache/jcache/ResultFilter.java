@@ -1,8 +1,8 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.ReadPath;
+import io.concordcache.jcache.operation.ResultReader;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheInfo;
@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@link ResultFloor} of one open cache to the lookups of annotated methods, and evicts the entries that it rejects. It reads the
+ * Applies the {@link ResultFloor} of one open cache to the lookups of annotated methods. A rejected entry stays until a result replaces it. It reads the
  * floor again after a loss of writes, and for an entry that a restore could have written since the last time. Thread-safe.
  */
 final class ResultFilter<K> implements ReadPath.HitListener<K> {
@@ -28,7 +28,7 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
 
     private final CacheStore store;
     private final ResultFloors floors;
-    private final CacheClient client;
+    private final ResultReader<?> results;
     private final String name;
     private final boolean isPartitioned;
     private final ReadPath.@Nullable HitListener<K> next;
@@ -38,12 +38,12 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
     ResultFilter(
             CacheStore store,
             ResultFloors floors,
-            CacheClient client,
+            ResultReader<?> results,
             CacheInfo cache,
             ReadPath.@Nullable HitListener<K> next) {
         this.store = store;
         this.floors = floors;
-        this.client = client;
+        this.results = results;
         this.name = cache.definition().name();
         this.isPartitioned = cache.definition().isPartitioned();
         this.next = next;
@@ -83,7 +83,7 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
         if (version > floorFor(version)) {
             return true;
         }
-        client.evict(key, version);
+        results.markRejected(key, version);
         return false;
     }
 

@@ -2,7 +2,9 @@ package io.concordcache.hibernate.config;
 
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.MicroProfileConfig;
+import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.text.Switches;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,10 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
             MicroProfileConfig.rejectUnreadFile(applicationClassLoader(), PREFIX, ENABLED::equals);
             MicroProfileConfig.read(applicationClassLoader(), PREFIX, known)
                     .forEach((key, property) -> values.put(key, property.value().strip()));
+            Duration lag = ReplicaLagSetting.read(applicationClassLoader());
+            if (lag != null) {
+                values.putIfAbsent(SettingNames.REPLICA_LAG, lag.toMillis() + "ms");
+            }
         } catch (ConfigurationException e) {
             throw new CacheException(e.getMessage(), e);
         }

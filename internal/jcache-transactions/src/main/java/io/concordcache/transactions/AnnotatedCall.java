@@ -1,6 +1,5 @@
 package io.concordcache.transactions;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -91,8 +90,7 @@ public final class AnnotatedCall {
     }
 
     private CacheTransaction withoutDatabase() {
-        return new CacheTransaction(
-                coordinator.mark(), Duration.ZERO, CacheTransaction.Mode.COMMITTED, PersistenceContexts.UNKNOWN);
+        return new CacheTransaction(coordinator.mark(), CacheTransaction.Mode.COMMITTED, PersistenceContexts.UNKNOWN);
     }
 
     /** Returns the transaction for an eviction after the method; null if it is immediate, because the call has locked nothing in that cache. */

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -57,7 +56,6 @@ public final class CacheTransaction {
     /** The transaction's own view of a key; the value is null for a miss. */
     public record Lookup(@Nullable Object value) {}
 
-    private final Duration snapshotAge;
     private final Mode mode;
     private final PersistenceContexts contexts;
     private final ReentrantLock lock = new ReentrantLock();
@@ -82,11 +80,9 @@ public final class CacheTransaction {
     /** The changes that the end has unlocked. The exception of a commit may arrive after its status. */
     private List<CacheChanges> released = List.of();
 
-    /** @param snapshotAge how old the data of a load may be, if the transaction may have begun before the mark */
-    CacheTransaction(ReadMark began, Duration snapshotAge, Mode mode, PersistenceContexts contexts) {
+    CacheTransaction(ReadMark began, Mode mode, PersistenceContexts contexts) {
         this.contexts = contexts;
         this.began = began;
-        this.snapshotAge = snapshotAge;
         this.mode = mode;
     }
 
@@ -137,11 +133,11 @@ public final class CacheTransaction {
 
     /** Returns the age of the oldest data that the transaction may see. */
     long sourceAgeNanos() {
-        return Math.max(System.nanoTime() - began.nanos(), TimeUnit.NANOSECONDS.convert(snapshotAge));
+        return System.nanoTime() - began.nanos();
     }
 
     long sourceStamp(CacheAccess access) {
-        return access.stamp(began, snapshotAge);
+        return access.stamp(began, Duration.ZERO);
     }
 
     private CacheChanges changesOf(CacheTarget target, CacheAccess access) {
@@ -291,22 +287,17 @@ public final class CacheTransaction {
 
     /** Removes now, and stores the {@linkplain PendingValue value} after the commit, unless somebody else has changed the key since the transaction began. */
     public void put(CacheTarget target, Object key, Object value) {
-        put(target, key, value, PendingValue.Origin.ANNOTATION_PUT, Duration.ZERO);
+        put(target, key, value, PendingValue.Origin.ANNOTATION_PUT);
     }
 
     /** Like {@link #put}, but a later change of the value does not drop it. */
     public void putDirect(CacheTarget target, Object key, Object value) {
-        put(target, key, value, PendingValue.Origin.DIRECT_PUT, Duration.ZERO);
+        put(target, key, value, PendingValue.Origin.DIRECT_PUT);
     }
 
-    /** Like {@link #put}, for a value that may only have been read. */
-    public void reload(CacheTarget target, Object key, Object value) {
-        put(target, key, value, PendingValue.Origin.ANNOTATION_PUT, snapshotAge);
-    }
-
-    private void put(CacheTarget target, Object key, Object value, PendingValue.Origin origin, Duration age) {
+    private void put(CacheTarget target, Object key, Object value, PendingValue.Origin origin) {
         var _ = change(target, key, (changes, access) -> {
-            changes.put(key, value, origin, access.stamp(began, age), sequence.get());
+            changes.put(key, value, origin, sourceStamp(access), sequence.get());
             return true;
         });
     }
@@ -355,7 +346,7 @@ public final class CacheTransaction {
     private boolean change(CacheTarget target, @Nullable Object key, BiPredicate<CacheChanges, CacheAccess> change) {
         return locked(() -> {
             if (hasEnded()) {
-                CacheTransaction late = new CacheTransaction(began, snapshotAge, Mode.COMMITTED, contexts);
+                CacheTransaction late = new CacheTransaction(began, Mode.COMMITTED, contexts);
                 try {
                     return late.change(target, key, change);
                 } finally {
@@ -453,7 +444,7 @@ public final class CacheTransaction {
     void markInDoubt() {
         runLocked(() -> {
             if (!isInDoubt && hasEnded()) {
-                CacheTransaction again = new CacheTransaction(began, snapshotAge, Mode.COMMITTED, contexts);
+                CacheTransaction again = new CacheTransaction(began, Mode.COMMITTED, contexts);
                 again.markInDoubt();
                 boolean wasInterrupted = Thread.interrupted();
                 released.forEach(changes -> changes.relockIn(again));

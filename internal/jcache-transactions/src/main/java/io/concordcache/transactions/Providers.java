@@ -2,7 +2,10 @@ package io.concordcache.transactions;
 
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ProviderSupport;
+import java.time.Duration;
+import java.util.List;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,11 @@ public final class Providers {
             .orElse(null);
 
     private Providers() {}
+
+    /** See {@link ProviderSupport#replicaLag}. No other provider can guard a load. */
+    public static Function<List<?>, Duration> replicaLag() {
+        return CONCORD == null ? _ -> Duration.ZERO : CONCORD.replicaLag();
+    }
 
     /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */
     public static CacheAccess access(Cache<?, ?> cache) {

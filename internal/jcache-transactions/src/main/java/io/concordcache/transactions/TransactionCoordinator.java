@@ -2,7 +2,6 @@ package io.concordcache.transactions;
 
 import io.concordcache.spi.ProviderSupport;
 import io.concordcache.spi.ReadMark;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -18,20 +17,13 @@ public final class TransactionCoordinator {
     /** Finding it reads the class path, which must happen at startup rather than on an event loop. */
     private final @Nullable ProviderSupport concord = Providers.CONCORD;
 
-    private final Duration snapshotAge;
     private final PersistenceContexts contexts;
     private final Set<CacheManager> managers = new CopyOnWriteArraySet<>();
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application
     private final ThreadLocal<@Nullable Frame> running = new ThreadLocal<>();
 
-    /** @param snapshotAge how old the data of a load may be, if its transaction may have begun unnoticed */
-    public TransactionCoordinator(Duration snapshotAge) {
-        this(snapshotAge, PersistenceContexts.UNKNOWN);
-    }
-
-    public TransactionCoordinator(Duration snapshotAge, PersistenceContexts contexts) {
-        this.snapshotAge = snapshotAge;
+    public TransactionCoordinator(PersistenceContexts contexts) {
         this.contexts = contexts;
     }
 
@@ -53,7 +45,12 @@ public final class TransactionCoordinator {
 
     /** Like {@link #begin(CacheTransaction.Mode)}, for a transaction that may be named after the method that declares it. */
     public CacheTransaction begin(CacheTransaction.Mode mode, @Nullable String name) {
-        CacheTransaction begun = new CacheTransaction(mark(), snapshotAge, mode, contexts);
+        return begin(mode, name, mark());
+    }
+
+    /** The same for a transaction that may have begun as early as this mark. */
+    public CacheTransaction begin(CacheTransaction.Mode mode, @Nullable String name, ReadMark began) {
+        CacheTransaction begun = new CacheTransaction(began, mode, contexts);
         Frame top = running.get();
         if (top != null && mode != CacheTransaction.Mode.READ_ONLY) {
             top.call.afterBegin(begun, name);

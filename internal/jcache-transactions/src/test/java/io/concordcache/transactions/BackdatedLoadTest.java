@@ -59,7 +59,7 @@ class BackdatedLoadTest {
         }
         expire();
         CacheTransaction transaction =
-                new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
+                new TransactionCoordinator(PersistenceContexts.UNKNOWN).begin(CacheTransaction.Mode.READ_WRITE);
         load(paused, transaction).store("v");
         assertThat(transaction.lookUp(cache, "k")).isEqualTo(new CacheTransaction.Lookup("v"));
         transaction.complete(true);

@@ -6,7 +6,6 @@ import io.concordcache.jcache.ConcordCachingProvider;
 import java.io.Serializable;
 import java.lang.reflect.Proxy;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ class PreparedValueTest {
     private static final AtomicInteger CREATED = new AtomicInteger();
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
-    private final TransactionCoordinator coordinator = new TransactionCoordinator(Duration.ZERO);
+    private final TransactionCoordinator coordinator = new TransactionCoordinator(PersistenceContexts.UNKNOWN);
     private Cache<Object, Object> cache;
 
     record Row(int id) implements Serializable {

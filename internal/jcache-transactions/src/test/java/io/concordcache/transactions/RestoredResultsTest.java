@@ -55,8 +55,8 @@ class RestoredResultsTest {
                 () -> "an operator");
 
         for (int key = 0; key < 20; key++) {
-            assertThat(cache.get(key)).isEqualTo("old");
             assertThat(access.get(key, ValueType.any(), null)).isNull();
+            assertThat(cache.get(key)).isEqualTo("old");
             assertThat(new GuardedLoad.Request(CacheTarget.of(cache), access, key, null, SourceLag.NONE)
                             .begin(null)
                             .store("new"))

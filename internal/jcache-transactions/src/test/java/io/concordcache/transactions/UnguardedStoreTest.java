@@ -9,7 +9,6 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.spi.CacheAccess;
 import java.lang.reflect.Proxy;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -26,7 +25,7 @@ class UnguardedStoreTest {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
             Cache<Object, Object> cache = standardCache(provider);
             CacheTransaction transaction =
-                    new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
+                    new TransactionCoordinator(PersistenceContexts.UNKNOWN).begin(CacheTransaction.Mode.READ_WRITE);
             for (String key : List.of("evicted", "other")) {
                 new GuardedLoad.Request(
                                 CacheTarget.of(cache), Providers.access(cache), key, transaction, SourceLag.NONE)
@@ -51,7 +50,7 @@ class UnguardedStoreTest {
             AtomicBoolean isDown = new AtomicBoolean();
             CacheTarget target = unavailableIf(isDown, cache);
             CacheTransaction transaction =
-                    new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
+                    new TransactionCoordinator(PersistenceContexts.UNKNOWN).begin(CacheTransaction.Mode.READ_WRITE);
             long savepoint = transaction.sequence();
             new GuardedLoad.Request(target, Providers.access(cache), "key", transaction, SourceLag.NONE)
                     .begin(null)

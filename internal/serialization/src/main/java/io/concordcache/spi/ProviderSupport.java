@@ -1,5 +1,8 @@
 package io.concordcache.spi;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +16,13 @@ public interface ProviderSupport {
     /** Returns the present point in a manager's history; null for another provider. */
     @Nullable
     Object mark(CacheManager manager);
+
+    /**
+     * Reads {@code concord.replica-lag} for the calling thread's application, and throws if it is invalid.
+     *
+     * @return gives the lag of an application with these JDBC data sources; may block
+     */
+    Function<List<?>, Duration> replicaLag();
 
     boolean isOutage(Throwable failure);
 

@@ -17,6 +17,7 @@ import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
 import jakarta.interceptor.InvocationContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -149,6 +150,11 @@ public class CacheMethodsBean {
                             .<Class<?>>map(Bean::getBeanClass)
                             .filter(Objects::nonNull)
                             .collect(Collectors.toSet());
+        }
+
+        @Override
+        public List<?> dataSources() {
+            return DataSources.of(beans);
         }
 
         @Override

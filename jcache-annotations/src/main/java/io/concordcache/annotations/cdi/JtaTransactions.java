@@ -5,6 +5,7 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import javax.naming.InitialContext;
@@ -20,7 +21,7 @@ final class JtaTransactions implements Transactions {
 
     private volatile @Nullable TransactionSynchronizationRegistry found;
 
-    private JtaTransactions(@Nullable TransactionSynchronizationRegistry found) {
+    JtaTransactions(@Nullable TransactionSynchronizationRegistry found) {
         this.found = found;
     }
 
@@ -68,6 +69,13 @@ final class JtaTransactions implements Transactions {
         return status == Status.STATUS_NO_TRANSACTION || status == Status.STATUS_COMMITTED
                 ? null
                 : registry.getTransactionKey();
+    }
+
+    @Override
+    public Duration age() {
+        Object key = current();
+        Duration exact = key == null ? null : NarayanaTransactions.age(key);
+        return exact == null ? Transactions.super.age() : exact;
     }
 
     @Override

@@ -15,7 +15,6 @@ import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -181,7 +180,7 @@ class ConcordTest {
         @Produces
         AnnotationSettings settings() {
             return new AnnotationSettings(
-                    AnnotationSettings.CreateCaches.ALL, false, Duration.ZERO, AnnotationSettings.OnUnavailable.FAIL);
+                    AnnotationSettings.CreateCaches.ALL, false, AnnotationSettings.OnUnavailable.FAIL);
         }
     }
 

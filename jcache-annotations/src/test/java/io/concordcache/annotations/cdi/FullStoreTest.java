@@ -16,7 +16,6 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.transaction.TransactionManager;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +87,7 @@ class FullStoreTest {
         @Produces
         AnnotationSettings settings() {
             return new AnnotationSettings(
-                    AnnotationSettings.CreateCaches.ALL, false, Duration.ZERO, AnnotationSettings.OnUnavailable.FAIL);
+                    AnnotationSettings.CreateCaches.ALL, false, AnnotationSettings.OnUnavailable.FAIL);
         }
     }
 

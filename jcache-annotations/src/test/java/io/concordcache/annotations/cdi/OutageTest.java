@@ -119,7 +119,7 @@ class OutageTest {
         @Produces
         AnnotationSettings settings() {
             return new AnnotationSettings(
-                    AnnotationSettings.CreateCaches.NONE, false, Duration.ZERO, AnnotationSettings.OnUnavailable.FAIL);
+                    AnnotationSettings.CreateCaches.NONE, false, AnnotationSettings.OnUnavailable.FAIL);
         }
     }
 

@@ -8,7 +8,6 @@ import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
-import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCachingProvider;
@@ -24,7 +23,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
@@ -133,24 +131,6 @@ class StaleResultsTest {
         @Produces
         TransactionSynchronizationRegistry registry() {
             return new TransactionSynchronizationRegistryImple();
-        }
-    }
-
-    @ApplicationScoped
-    public static class RepeatableRead {
-        @Produces
-        AnnotationSettings settings() {
-            return new AnnotationSettings(AnnotationSettings.CreateCaches.NONE, false, Duration.ofMinutes(1));
-        }
-    }
-
-    @ApplicationScoped
-    public static class ReadsReplicas {
-        @Produces
-        AnnotationSettings settings() {
-            Properties properties = new Properties();
-            properties.setProperty("jcache.annotations.replica-lag-millis", "60000");
-            return AnnotationSettings.from(properties);
         }
     }
 
@@ -374,6 +354,8 @@ class StaleResultsTest {
 
         void begin() throws Exception {
             transactions.begin();
+            // An estimated start could precede the clear before the test.
+            container.select(CacheMethodsBean.class).get().joinTransaction();
             OWN_VIEW.set(2);
             switch (this) {
                 case REMOVE -> prices.remove("tea");
@@ -485,31 +467,5 @@ class StaleResultsTest {
         bothWait.complete(null);
 
         assertThat(List.of(first.get().get(), second.get().get())).containsExactlyInAnyOrder(2, 3);
-    }
-
-    @Test
-    void withAReplicaLagNoResultOfAChangedKeyIsCached() {
-        try (SeContainer other =
-                Container.WELD.start(Prices.class, Managers.class, Registry.class, ReadsReplicas.class)) {
-            changeRow();
-            OWN_VIEW.set(1);
-            assertThat(other.select(Prices.class).get().plain("tea")).isEqualTo(1);
-
-            assertThat(cached()).isNull();
-        }
-    }
-
-    @Test
-    void withASnapshotAgeATransactionCachesNoResultOfAnOldSnapshot() throws Exception {
-        try (SeContainer other =
-                Container.WELD.start(Prices.class, Managers.class, Registry.class, RepeatableRead.class)) {
-            changeRow();
-            transactions.begin();
-            OWN_VIEW.set(1);
-            assertThat(other.select(Prices.class).get().plain("tea")).isEqualTo(1);
-            transactions.commit();
-
-            assertThat(cached()).isNull();
-        }
     }
 }

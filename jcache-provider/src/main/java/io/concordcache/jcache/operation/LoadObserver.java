@@ -24,8 +24,7 @@ public final class LoadObserver {
     LoadObserver(CacheStore store, String cacheName) {
         this.store = store;
         this.monitor = new RefusedLoadMonitor(
-                "Cache '" + cacheName + "'",
-                "concord.replica-lag (CDI: jcache.annotations.replica-lag-millis or snapshot-age-millis; JCache: the sourceAge of beginLoad)");
+                "Cache '" + cacheName + "'", "concord.replica-lag (JCache: the sourceAge of beginLoad)");
     }
 
     void onBackdated(Duration lag) {

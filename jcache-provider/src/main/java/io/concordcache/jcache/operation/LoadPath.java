@@ -59,10 +59,10 @@ public final class LoadPath<K, V> {
         return readThrough(key, null);
     }
 
-    /** Like {@link #readThrough(Object)}, and also replaces an entry that is not a result of the expected type. */
-    public @Nullable V readThrough(K key, @Nullable ValueType expected) {
+    /** Like {@link #readThrough(Object)}, and also replaces an entry that the listener does not accept. */
+    public @Nullable V readThrough(K key, ReadPath.@Nullable HitListener<K> hits) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
-            return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key), expected);
+            return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key), hits);
         }
     }
 
@@ -70,15 +70,18 @@ public final class LoadPath<K, V> {
      * Loads a missing key; returns null if there is no value. Only one thread in this JVM calls the loader. Concurrent
      * callers wait and share its result or failure, unless the result may be stale or that thread was interrupted.
      *
-     * @param expected see {@link ReadPath.HitListener#expected}
+     * @param hits decides which entries of other writers are acceptable; it is not notified
      */
-    public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader, @Nullable ValueType expected) {
+    public @Nullable V load(
+            K key, Function<? super K, ? extends @Nullable V> loader, ReadPath.@Nullable HitListener<K> hits) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), codec.key(key))) {
-            return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader), expected);
+            return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader), hits);
         }
     }
 
-    private @Nullable V load(KeyLocks.Visit visit, Supplier<@Nullable V> loader, @Nullable ValueType expected) {
+    private @Nullable V load(
+            KeyLocks.Visit visit, Supplier<@Nullable V> loader, ReadPath.@Nullable HitListener<K> hits) {
+        ValueType expected = ReadPath.expectedBy(hits);
         Function<Bytes, @Nullable V> decoder = bytes -> reads.results().read(bytes, expected);
         visit.enter();
         KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
@@ -90,6 +93,10 @@ public final class LoadPath<K, V> {
         try (ClusterLoadLocks.Permit clusterLock = reads.clusterLocks().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
+            if (there != null && !ReadPath.accepts(hits, key, there.version())) {
+                client.evict(key, there.version());
+                there = null;
+            }
             V present = reads.decodeOrEvict(key, there, expected);
             if (there != null && present != null) {
                 visit.loaded(there.value());
@@ -107,9 +114,12 @@ public final class LoadPath<K, V> {
             }
             reads.clusterLocks().recordDuration(System.nanoTime() - started);
             Command.Write write = toWrite(visit, loaded, stamp);
-            V winner = write == null
-                    ? null
-                    : settle(visit, write, storeOrCheck(List.of(write)).get(0), decoder);
+            V winner = null;
+            if (write != null) {
+                Outcome outcome = storeOrCheck(List.of(write)).get(0);
+                boolean isUsable = !outcome.existed() || ReadPath.accepts(hits, key, outcome.beforeVersion());
+                winner = settle(visit, write, outcome, isUsable ? decoder : _ -> null);
+            }
             return winner == null && loaded != null ? EncodedValue.unwrap(loaded) : winner;
         } catch (CacheException e) {
             if (isFailureShared) {

@@ -38,12 +38,17 @@ public final class ResultReader<V> {
     public @Nullable V read(Bytes key, Entry entry, @Nullable ValueType expected) {
         V value = read(entry.value(), expected);
         if (value == null && expected != null) {
-            if (rejected.size() >= MAX_REJECTED) {
-                rejected.clear(); // the next miss records its key again
-            }
-            rejected.put(key, entry.version());
+            markRejected(key, entry.version());
         }
         return value;
+    }
+
+    /** Lets the next result of the key replace this version. */
+    public void markRejected(Bytes key, long version) {
+        if (rejected.size() >= MAX_REJECTED) {
+            rejected.clear(); // the next miss records its key again
+        }
+        rejected.put(key, version);
     }
 
     /** Like {@link #read(Bytes, Entry, ValueType)}, for bytes that no result is to replace. */

@@ -4,6 +4,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
+import io.concordcache.spring.compat.ObservedResolvers;
 import io.concordcache.transactions.TieredPools;
 import java.time.Duration;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
+import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
@@ -52,6 +55,11 @@ public final class CachingPostProcessor
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
     private final TieredPools pools;
 
+    private final Collaborators collaborators;
+
+    /** The interceptors that Concord could not replace, with their guards. */
+    private final Map<CacheAspectSupport, DelegatingCacheInterceptor> adopted = new ConcurrentHashMap<>();
+
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
 
@@ -66,6 +74,8 @@ public final class CachingPostProcessor
             return thread;
         };
         this.pools = new TieredPools("asynchronous calls of Spring caches", MAX_THREADS, KEEP_ALIVE, threads);
+        this.collaborators = new Collaborators(
+                beans, errors, transactions, resultTypes, new WrappedCaches(transactions, pools, guards));
     }
 
     /** Before other post-processors, whose creation may need the interceptors. */
@@ -86,7 +96,7 @@ public final class CachingPostProcessor
     public void onApplicationEvent(ApplicationContextEvent event) {
         if (event.getApplicationContext() instanceof ConfigurableApplicationContext context) {
             if (event instanceof ContextRefreshedEvent) {
-                guards.inspectAll(context.getBeanFactory());
+                guards.inspectAll(context.getBeanFactory(), this::adoptLate);
             } else if (event instanceof ContextClosedEvent && beans.equals(context.getBeanFactory())) {
                 pools.stopIdling(); // idle threads must not outlive an undeployed application
             }
@@ -106,9 +116,27 @@ public final class CachingPostProcessor
         } else if (used instanceof JCacheInterceptor interceptor) {
             jcacheHandler = interceptor::getErrorHandler;
         }
-        guards.inspect(used, name);
+        if (used instanceof CacheAspectSupport own && !(used instanceof Guard)) {
+            adopted.put(own, new DelegatingCacheInterceptor(own, collaborators)); // it is inspected after its advisor
+        } else {
+            guards.inspect(used, name);
+        }
+        if (used instanceof BeanFactoryCacheOperationSourceAdvisor advisor
+                && advisor.getAdvice() instanceof CacheInterceptor own
+                && adopted.get(own) instanceof DelegatingCacheInterceptor guard
+                && ObservedResolvers.isInstalled(own)) {
+            advisor.setAdvice(guard);
+            guards.exempt(own);
+        }
         transactions.observe(used);
         return used;
+    }
+
+    /** An interceptor of a child context is not retained. */
+    private void adoptLate(CacheAspectSupport own) {
+        if (!ObservedResolvers.isInstalled(own)) {
+            var _ = new DelegatingCacheInterceptor(own, collaborators);
+        }
     }
 
     private Object guardOf(Object bean, String name) {
@@ -128,10 +156,11 @@ public final class CachingPostProcessor
             return manager;
         }
         if (bean instanceof CacheInterceptor original) {
-            return new GuardedCacheInterceptor(original, beans, errors, transactions, guards, resultTypes);
+            return new GuardedCacheInterceptor(original, collaborators);
         }
         if (bean instanceof DefaultJCacheOperationSource original) {
-            return new GuardedJCacheOperationSource(original, beans, errors.with(() -> jcacheHandler.get()), guards);
+            return new GuardedJCacheOperationSource(
+                    original, beans, errors.with(() -> jcacheHandler.get()), collaborators.wrapped());
         }
         return bean instanceof JCacheInterceptor original
                 ? new GuardedJCacheInterceptor(original, transactions, resultTypes)

@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.spring.compat.AnnotationPuts;
 import io.concordcache.spring.compat.Guard;
-import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -11,14 +10,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
@@ -31,55 +31,71 @@ import org.springframework.util.ObjectUtils;
 
 /** Spring's interceptor of cache annotations, which gives each an {@link InvocationCacheView}. Other caches are left alone. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
-final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
+class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedCacheInterceptor.class);
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
     private final ResultTypeRegistry resultTypes;
-    private final GuardReport guards;
+    private final WrappedCaches wrapped;
     private final AsyncTypes asyncTypes = new AsyncTypes();
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
     /** Takes the place of an interceptor that is not initialized yet. */
-    GuardedCacheInterceptor(
-            CacheInterceptor original,
-            BeanFactory beans,
-            ErrorPolicy errors,
-            TransactionTracker transactions,
-            GuardReport guards,
-            ResultTypeRegistry resultTypes) {
-        this.transactions = transactions;
-        this.resultTypes = resultTypes;
-        this.guards = guards;
+    GuardedCacheInterceptor(CacheAspectSupport original, Collaborators collaborators) {
+        this.transactions = collaborators.transactions();
+        this.resultTypes = collaborators.resultTypes();
+        this.wrapped = collaborators.wrapped();
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
-        setBeanFactory(beans);
-        this.errors = errors.with(this::getErrorHandler);
+        setBeanFactory(collaborators.beans());
+        this.errors = collaborators.errors().with(this::getErrorHandler);
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        try {
+            return execute(
+                    invokerOf(invocation),
+                    Objects.requireNonNull(invocation.getThis()),
+                    invocation.getMethod(),
+                    invocation.getArguments());
+        } catch (CacheOperationInvoker.ThrowableWrapper e) {
+            throw e.getOriginal();
+        }
     }
 
     /** An asynchronous method may proceed on another thread, where the aspects behind this interceptor must find the invocation too. */
-    @Override
-    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        Method method = invocation.getMethod();
-        CacheOperationInvoker invoker = () -> {
+    final CacheOperationInvoker invokerOf(MethodInvocation invocation) {
+        return () -> {
             try {
-                return asyncTypes.of(method) == null
+                return asyncTypes.of(invocation.getMethod()) == null
                         ? invocation.proceed()
                         : ExposeInvocationInterceptor.INSTANCE.invoke(invocation);
             } catch (Throwable e) {
                 throw new CacheOperationInvoker.ThrowableWrapper(e);
             }
         };
-        try {
-            return execute(invoker, Objects.requireNonNull(invocation.getThis()), method, invocation.getArguments());
-        } catch (CacheOperationInvoker.ThrowableWrapper e) {
-            throw e.getOriginal();
-        }
+    }
+
+    /** Returns whether a guarded call of the method depends on this class's {@link #getOperationContext}. */
+    final boolean needsOwnLookup(Method method) {
+        AsyncType type = asyncTypes.of(method);
+        return type != null && (type.isSuspending() || type.lookupSignature() != null);
     }
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
+        return guard(invoker, target, method, args, locking -> super.execute(locking, target, method, args));
+    }
+
+    /** Runs Spring's handling of a call, which must invoke the method through the invoker that it receives. */
+    final @Nullable Object guard(
+            CacheOperationInvoker invoker,
+            Object target,
+            Method method,
+            Object[] args,
+            Function<CacheOperationInvoker, @Nullable Object> handling) {
         InvocationWrites invocation = new InvocationWrites(asyncTypes.of(method));
         InvocationScope scope =
                 new InvocationScope(transactions, method, target, invocation, new Operations(target, method, args));
@@ -87,7 +103,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
             scope.lockAhead();
             return invocation.invoke(() -> scope.invoke(invoker));
         };
-        return invocation.complete(() -> scope.run(() -> super.execute(locking, target, method, args)));
+        return invocation.complete(() -> scope.run(() -> handling.apply(locking)));
     }
 
     void declareResultTypes(Class<?> beanClass) {
@@ -248,13 +264,21 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     @Override
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
+        return viewsOf(super.getCaches(context, resolver), context, InvocationScope.current());
+    }
+
+    final Collection<? extends Cache> viewsOf(
+            Collection<? extends Cache> caches,
+            CacheOperationInvocationContext<?> context,
+            @Nullable InvocationScope scope) {
         Collection<? extends Cache> views = InvocationCacheView.viewsOf(
-                super.getCaches(context, resolver),
+                caches,
                 context.getOperation() instanceof CacheableOperation
                         ? InvocationCacheView.Kind.LOAD
                         : InvocationCacheView.Kind.CHANGE,
                 errors,
-                InvocationScope.current());
+                wrapped::behind,
+                scope);
         if (context.getOperation() instanceof CacheEvictOperation evict) {
             InvocationCacheView.expectResultsIfResolved(views, evict.getCacheNames());
         } else {
@@ -265,17 +289,16 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
     @Override
     protected <T> @Nullable T doGet(Cache cache, Object key, Callable<T> valueLoader) {
-        return cache instanceof InvocationCacheView
+        return InvocationCacheView.in(cache) != null
                 ? cache.get(key, valueLoader)
                 : super.doGet(cache, key, valueLoader);
     }
 
     @Override
     protected void doPut(Cache cache, Object key, @Nullable Object value) {
-        if (cache instanceof InvocationCacheView) {
+        if (InvocationCacheView.in(cache) != null) {
             super.doPut(cache, key, value);
         } else {
-            guards.inspectUnguarded(cache);
             AnnotationPuts.runMarked(() -> super.doPut(cache, key, value));
         }
     }

@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spring.compat.Guard;
-import io.concordcache.spring.compat.GuardReport;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +23,7 @@ import org.springframework.cache.jcache.interceptor.JCacheOperation;
 /** Spring's reader of JSR-107 annotations, whose default resolvers give each an {@link InvocationCacheView}. Thread-safe. */
 final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource implements Guard {
     private final ErrorPolicy errors;
-    private final GuardReport guards;
+    private final WrappedCaches wrapped;
     private final BeanFactory beans;
 
     /** @param singletons how many existed then; until all do, a bean may be known only by the return type of its factory method */
@@ -36,7 +35,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
 
     /** Takes the place of a source that has not been used yet. */
     GuardedJCacheOperationSource(
-            DefaultJCacheOperationSource original, BeanFactory beans, ErrorPolicy errors, GuardReport guards) {
+            DefaultJCacheOperationSource original, BeanFactory beans, ErrorPolicy errors, WrappedCaches wrapped) {
         super(
                 original::getCacheManager,
                 original::getCacheResolver,
@@ -44,7 +43,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
                 original::getKeyGenerator);
         setBeanFactory(beans);
         this.errors = errors;
-        this.guards = guards;
+        this.wrapped = wrapped;
         this.beans = beans;
     }
 
@@ -57,7 +56,11 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
 
     @Override
     protected CacheResolver getDefaultCacheResolver() {
-        CacheResolver resolver = guarded(super.getDefaultCacheResolver());
+        return guardedPerBean(super.getDefaultCacheResolver());
+    }
+
+    private CacheResolver guardedPerBean(CacheResolver unguarded) {
+        CacheResolver resolver = guarded(unguarded);
         return (GuardedResolver) context -> perBean(resolver.resolveCaches(context), context);
     }
 
@@ -74,16 +77,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
     @Override
     protected CacheResolver getCacheResolver(@Nullable CacheResolverFactory factory, CacheMethodDetails<?> details) {
         CacheResolver resolver = super.getCacheResolver(factory, details);
-        return resolver instanceof GuardedResolver ? resolver : context -> inspected(resolver.resolveCaches(context));
-    }
-
-    private Collection<? extends Cache> inspected(Collection<? extends Cache> caches) {
-        for (Cache cache : caches) {
-            if (!(cache instanceof InvocationCacheView)) {
-                guards.inspectUnguarded(cache);
-            }
-        }
-        return caches;
+        return resolver instanceof GuardedResolver ? resolver : guardedPerBean(resolver);
     }
 
     private interface GuardedResolver extends CacheResolver {}
@@ -104,13 +98,14 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
                     resolver.resolveCaches(context),
                     isLoad ? InvocationCacheView.Kind.LOAD : InvocationCacheView.Kind.CHANGE,
                     errors,
+                    wrapped::behind,
                     InvocationScope.ofJsr107());
             if (context.getOperation() instanceof JCacheOperation<?> operation
                     && (operation.getCacheAnnotation() instanceof CacheResult
                             || operation.getCacheAnnotation() instanceof CachePut)) {
                 InvocationCacheView.declare(views, context, CachedTypes::ofJsr107);
             }
-            return inspected(views);
+            return views;
         };
     }
 
@@ -132,7 +127,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource im
         Cache view = views.iterator().next();
         boolean isOwner = usesDefaultCache(operation);
         if ((!isOwner && isLoad(operation))
-                || !(view instanceof InvocationCacheView || view instanceof ChangePredictor.DryRunCache)) {
+                || !(InvocationCacheView.in(view) != null || view instanceof ChangePredictor.DryRunCache)) {
             return views;
         }
         SharedDefaultCaches shared = sharedCaches(listable);

@@ -83,28 +83,41 @@ final class InvocationCacheView implements Cache {
         }
     }
 
-    /** Views of the caches that are Concord's, and the others as they are. */
+    /** Views of the caches that are Concord's or have one behind them, and the others as they are. */
     static Collection<? extends Cache> viewsOf(
-            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable InvocationScope scope) {
+            Collection<? extends Cache> caches,
+            Kind kind,
+            ErrorPolicy errors,
+            Function<Cache, @Nullable SpringCache> behind,
+            @Nullable InvocationScope scope) {
         ChangePredictor prediction = scope == null ? null : scope.prediction();
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
             Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
+            SpringCache ours = target instanceof SpringCache plain ? plain : behind.apply(target);
             if (prediction != null) {
-                views.add(prediction.viewOf(target, errors));
+                views.add(prediction.viewOf(ours == null ? target : ours, errors));
+            } else if (ours == null) {
+                views.add(each);
             } else {
-                views.add(
-                        target instanceof SpringCache ours ? new InvocationCacheView(ours, kind, errors, scope) : each);
+                Cache view = new InvocationCacheView(ours, kind, errors, scope);
+                views.add(target instanceof SpringCache ? view : new DecoratedCache(target, view, kind == Kind.LOAD));
             }
         }
         return views;
     }
 
+    /** Returns the view that a result of {@link #viewsOf} is or leads to; null for another provider's cache. */
+    static @Nullable InvocationCacheView in(Cache cache) {
+        Cache inner = cache instanceof DecoratedCache decorated ? decorated.view() : cache;
+        return inner instanceof InvocationCacheView view ? view : null;
+    }
+
     /** Returns the first view among the caches; null if none is Concord's. */
     static @Nullable InvocationCacheView firstOf(Collection<? extends Cache> caches) {
         for (Cache each : caches) {
-            if (each instanceof InvocationCacheView view) {
+            if (in(each) instanceof InvocationCacheView view) {
                 return view;
             }
         }
@@ -117,9 +130,12 @@ final class InvocationCacheView implements Cache {
             CacheOperationInvocationContext<?> context,
             BiFunction<Method, Class<?>, Type> valueType) {
         for (Cache each : caches) {
-            if (each instanceof InvocationCacheView view) {
-                view.type = view.cache.declare(
+            if (in(each) instanceof InvocationCacheView view) {
+                ValueType declared = view.cache.declare(
                         context.getMethod(), context.getTarget().getClass(), valueType);
+                view.type = each instanceof DecoratedCache decorated && decorated.changesValues()
+                        ? SpringCache.ANY
+                        : declared;
             }
         }
     }
@@ -127,7 +143,7 @@ final class InvocationCacheView implements Cache {
     /** Sets the type that a hit must have, for each view among the caches. */
     static void expect(Collection<? extends Cache> caches, ValueType type) {
         for (Cache each : caches) {
-            if (each instanceof InvocationCacheView view) {
+            if (in(each) instanceof InvocationCacheView view) {
                 view.type = type;
             }
         }
@@ -382,7 +398,7 @@ final class InvocationCacheView implements Cache {
     /** Records that a resolver has chosen the cache, unless the annotation names it. */
     static void expectResultsIfResolved(Collection<? extends Cache> caches, Set<String> named) {
         for (Cache each : caches) {
-            if (each instanceof InvocationCacheView view && !named.contains(view.getName())) {
+            if (in(each) instanceof InvocationCacheView view && !named.contains(view.getName())) {
                 view.cache.target().expectResults();
             }
         }

@@ -89,6 +89,14 @@ final class InvocationScope {
         return CURRENT.get();
     }
 
+    /** Returns the scope of a call of this bean whose annotations are being handled; null if Concord's interceptor has not seen that call. */
+    static @Nullable InvocationScope outsideMethodOf(Object bean) {
+        InvocationScope scope = CURRENT.get();
+        return scope != null && scope.phase != Phase.IN_METHOD && scope.target.getClass() == bean.getClass()
+                ? scope
+                : null;
+    }
+
     /** Returns the scope of a JSR-107 annotation; null with an interceptor that Concord could not replace. */
     static @Nullable InvocationScope ofJsr107() {
         InvocationScope scope = CURRENT.get();

@@ -15,6 +15,7 @@ import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.Configuration;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
 
 /**
  * Adapts a {@link CacheHandle} as the native cache of a {@link SpringCache}, which Spring never replaces. Thread-safe.
@@ -24,6 +25,7 @@ final class ReopeningCache extends ForwardingCache<Object, Object> {
     private final Supplier<Configuration<Object, Object>> planned;
     private final Runnable beforeUse;
     private volatile boolean wasOpened;
+    private volatile @Nullable Cache adapter;
 
     /**
      * @param planned the configuration with which the cache is created; throws a {@link CacheException} if it must not be
@@ -44,6 +46,16 @@ final class ReopeningCache extends ForwardingCache<Object, Object> {
         this.handle = new CacheHandle<>(manager, name, creation, opened -> wasOpened = true);
         this.planned = planned;
         this.beforeUse = beforeUse;
+    }
+
+    /** Returns Spring's cache whose native cache this is. */
+    @Nullable
+    Cache adapter() {
+        return adapter;
+    }
+
+    void setAdapter(Cache adapter) {
+        this.adapter = adapter;
     }
 
     @Override

@@ -78,6 +78,7 @@ final class SpringCache extends JCacheCache {
         this.target = new Target(cache.getName());
         this.pools = pools;
         this.asyncLoads = new AsyncLoadCoordinator(this);
+        cache.setAdapter(this);
     }
 
     /** Counts the calls that bypassed this cache: during an outage, or because the store was too full to create it. */
@@ -146,7 +147,8 @@ final class SpringCache extends JCacheCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return lookup(key, transaction());
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, false);
+        return annotation == null ? lookup(key, transaction()) : annotation.lookUp(key);
     }
 
     private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction) {
@@ -220,6 +222,10 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, false);
+        if (annotation != null) {
+            return (T) annotation.load(key, valueLoader);
+        }
         return (T) get(key, ANY, new MemoizedLoader(key, valueLoader, () -> false), null);
     }
 
@@ -232,7 +238,11 @@ final class SpringCache extends JCacheCache {
     }
 
     @Override
-    public CompletableFuture<?> retrieve(Object given) {
+    public @Nullable CompletableFuture<?> retrieve(Object given) {
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, false);
+        if (annotation != null) {
+            return annotation.retrieve(given);
+        }
         Object key = copyKey(given);
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
@@ -255,6 +265,10 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, false);
+        if (annotation != null) {
+            return annotation.retrieve(key, valueLoader);
+        }
         return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
                 copyKey(key),
                 ANY,
@@ -277,6 +291,11 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, true);
+        if (annotation != null) {
+            annotation.store(key, value);
+            return;
+        }
         CacheTransaction transaction = transaction();
         boolean mustClear = target.mustClearFor(key, true);
         if (transaction != null && transactions.isAnnotationPut(getName())) {
@@ -360,6 +379,9 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
+        if (removeForAnnotation(key)) {
+            return false;
+        }
         boolean mustClear = target.mustClearFor(Objects.requireNonNull(key, "the key is null"), false);
         try {
             return remove(key);
@@ -372,11 +394,14 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public void clear() {
-        var _ = remove(null);
+        var _ = removeForAnnotation(null) || remove(null);
     }
 
     @Override
     public boolean invalidate() {
+        if (removeForAnnotation(null)) {
+            return false;
+        }
         if (transaction() != null) {
             return remove(null);
         }
@@ -384,6 +409,15 @@ final class SpringCache extends JCacheCache {
                 target.change(null, access -> access.cache().iterator().hasNext()), true);
         clear();
         return hadEntries;
+    }
+
+    /** Returns false, and does nothing, unless the call is that of an annotation behind a decorator. */
+    private boolean removeForAnnotation(@Nullable Object key) {
+        DecoratedCache.Arrival annotation = DecoratedCache.arrivalAt(cache, true);
+        if (annotation != null) {
+            annotation.remove(key);
+        }
+        return annotation != null;
     }
 
     /** @param key null for all entries */

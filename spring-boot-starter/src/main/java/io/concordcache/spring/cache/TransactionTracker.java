@@ -10,7 +10,6 @@ import io.concordcache.transactions.PersistenceContexts;
 import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -25,8 +24,8 @@ final class TransactionTracker {
     private static final String DIRECT_PUTS = "concord.annotations.direct-puts";
     static final String NORMALIZED_KEYS = "concord.annotations.normalized-keys";
 
-    private final TransactionCoordinator coordinator = new TransactionCoordinator(
-            Duration.ZERO, SpringCheck.HAS_JPA ? new BoundEntityManagers() : PersistenceContexts.UNKNOWN);
+    private final TransactionCoordinator coordinator =
+            new TransactionCoordinator(SpringCheck.HAS_JPA ? new BoundEntityManagers() : PersistenceContexts.UNKNOWN);
     private final @Nullable SpringTransactions spring;
     private final @Nullable ReplicaReads replicas;
     private final ErrorPolicy errors;

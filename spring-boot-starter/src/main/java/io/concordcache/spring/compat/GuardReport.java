@@ -1,10 +1,10 @@
 package io.concordcache.spring.compat;
 
-import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,8 +13,8 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AbstractGenericPointcutAdvisor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
-import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheProxyFactoryBean;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.cache.jcache.interceptor.JCacheOperationSource;
@@ -26,7 +26,10 @@ public final class GuardReport {
     private static final String UNGUARDED =
             " a slow load can overwrite an eviction, a crash after a commit can leave an old value, and an outage fails cached methods. ";
 
-    private final Set<Class<?>> reportedCaches = ConcurrentHashMap.newKeySet();
+    private static final String UNLOCKED =
+            " outside a transaction an exception, an outage or a crash can leave an old value after a put or an eviction. ";
+
+    private final Set<Object> exempt = ConcurrentHashMap.newKeySet();
     private final Set<String> checkedCaches = ConcurrentHashMap.newKeySet();
     private volatile boolean hasOtherInterceptor;
 
@@ -57,10 +60,13 @@ public final class GuardReport {
     }
 
     /** Inspects the existing singletons, including those that no post-processor of Concord has seen. Creates none. */
-    public void inspectAll(SingletonBeanRegistry beans) {
+    public void inspectAll(SingletonBeanRegistry beans, Consumer<CacheAspectSupport> adopt) {
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
             if (bean != null && !AopUtils.isAopProxy(bean)) {
+                if (bean instanceof CacheAspectSupport own && !(bean instanceof Guard)) {
+                    adopt.accept(own);
+                }
                 inspect(bean, name);
             }
         }
@@ -78,47 +84,29 @@ public final class GuardReport {
 
     /** Inspects a bean after any replacement. */
     public void inspect(Object bean, String name) {
-        boolean isManager =
-                bean instanceof JCacheCacheManager spring && spring.getCacheManager() instanceof ConcordCacheManager;
-        if (isManager) {
+        if (bean instanceof JCacheCacheManager spring && spring.getCacheManager() instanceof ConcordCacheManager) {
             activate();
         }
-        if (bean instanceof Guard) {
-            return;
-        }
         boolean isInterceptor = bean instanceof AbstractCacheInvoker || bean instanceof CacheProxyFactoryBean;
-        if (isInterceptor) {
-            hasOtherInterceptor = true;
-        }
-        if (isManager || isInterceptor || bean instanceof JCacheOperationSource) {
+        if ((isInterceptor || bean instanceof JCacheOperationSource)
+                && !(bean instanceof Guard)
+                && !exempt.contains(bean)) {
+            boolean hasViews = ObservedResolvers.isInstalled(bean);
+            if (isInterceptor && !hasViews) {
+                hasOtherInterceptor = true;
+            }
             add(
                     "Concord cannot guard the bean '" + name + "' ("
-                            + bean.getClass().getName() + "), so" + UNGUARDED
+                            + bean.getClass().getName() + "), so" + (hasViews ? UNLOCKED : UNGUARDED)
                             + (Guard.canReplace(bean)
                                     ? "Define it in the context that has Concord's auto-configuration, and do not inject it into a post-processor"
                                     : "Use Spring's own class with @EnableCaching in proxy mode, and customize it with a CachingConfigurer"));
         }
     }
 
-    /** Inspects a cache that an annotation uses without a guard. It may be another provider's. */
-    public void inspectUnguarded(Cache cache) {
-        if (!reportedCaches.contains(cache.getClass()) && isOnConcord(cache)) {
-            activate();
-            if (reportedCaches.add(cache.getClass())) {
-                add(
-                        "Concord cannot guard the cache '" + cache.getName() + "' behind "
-                                + cache.getClass().getName() + ", so" + UNGUARDED
-                                + "Let the annotations use the caches of a JCacheCacheManager bean, without a decorator or a resolver factory");
-            }
-        }
-    }
-
-    private static boolean isOnConcord(Cache cache) {
-        try {
-            return cache.getNativeCache() instanceof ConcordCache;
-        } catch (RuntimeException e) {
-            return false; // the application's own cache need not implement it
-        }
+    /** Records that an interceptor is fully guarded, although it was not replaced. */
+    public void exempt(CacheAspectSupport interceptor) {
+        exempt.add(interceptor);
     }
 
     /** Reports a missing guard: what, its consequence, and the remedy. */
@@ -128,7 +116,8 @@ public final class GuardReport {
         }
     }
 
-    private synchronized void activate() {
+    /** Records that Spring's caches use Concord, and logs the problems so far. */
+    public synchronized void activate() {
         if (!usesConcord) {
             usesConcord = true;
             problems.addAll(SpringCheck.problems());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.ObjectProvider;
@@ -118,31 +118,11 @@ class MissingGuardsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SINGLE_NODE", "CLIENT"})
-    void aSubclassOfTheInterceptorIsReportedAtStartup(StoreRole role) throws IOException {
-        application(role, OwnInterceptor.class).run(context -> {
-            assertThat(warnings.messages())
-                    .singleElement()
-                    .asString()
-                    .contains("'cacheInterceptor'", "OwnInterceptor", "CachingConfigurer");
-            assertOnlyDirectPutsSurviveARollback(context);
-        });
-    }
+    @ValueSource(classes = {OwnInterceptor.class, OwnManager.class, Decorating.class})
+    void theApplicationsOwnPartsAreGuarded(Class<?> own) throws IOException {
+        application(StoreRole.SINGLE_NODE, own).run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
 
-    @Test
-    void aSubclassOfTheManagerIsReportedAtStartup() throws IOException {
-        application(StoreRole.SINGLE_NODE, OwnManager.class)
-                .run(context -> assertThat(warnings.messages())
-                        .singleElement()
-                        .asString()
-                        .contains("'ownManager'"));
-    }
-
-    @Test
-    void aDecoratorIsReportedOnce() throws IOException {
-        application(StoreRole.SINGLE_NODE, Decorating.class)
-                .run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
-        assertThat(warnings.messages()).singleElement().asString().contains("the cache 'prices' behind");
+        assertThat(warnings.messages()).isEmpty();
     }
 
     @Test

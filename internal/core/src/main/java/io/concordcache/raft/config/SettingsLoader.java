@@ -114,6 +114,8 @@ public final class SettingsLoader {
         Map<String, String> system = new TreeMap<>(systemProperties);
         Map<String, MicroProfileConfig.Property> settings = new TreeMap<>();
         Map<String, String> keys = keysByVariable();
+        variables.remove(MicroProfileConfig.variable(ReplicaLagSetting.PROPERTY));
+        system.remove(ReplicaLagSetting.PROPERTY);
         if (MicroProfileConfig.isSpring(application)) {
             variables.keySet().removeIf(StarterPropertyNames::isVariable);
             system.keySet().removeIf(StarterPropertyNames::isProperty);
@@ -121,7 +123,9 @@ public final class SettingsLoader {
         MicroProfileConfig.read(application, SettingTable.PROPERTY_PREFIX, keys.values())
                 .forEach((key, property) -> {
                     String variable = MicroProfileConfig.variable(property.name());
-                    if (key.startsWith(HIBERNATE)) { // read by the region factory
+                    if (key.startsWith(HIBERNATE)
+                            || variable.equals(
+                                    MicroProfileConfig.variable(ReplicaLagSetting.PROPERTY))) { // read by the adapters
                         if (key.equals("hibernate.enabled")
                                 && Boolean.TRUE.equals(Switches.tryParse(property.value()))
                                 && application.getResource(REGION_FACTORY) == null) {

@@ -23,7 +23,10 @@ public final class ReplicaDetector {
     /** Weak, because probes refer to the classes of their drivers. Guarded by the class. */
     private static WeakReference<Cache<Connection, ServerProbe>> sharedProbes = new WeakReference<>(newProbes());
 
+    private static volatile boolean hasSharedReplica;
+
     private final LongSupplier nanoClock;
+    private final boolean isShared;
     private final Cache<Connection, ServerProbe> probes;
 
     /** When each primary last had a writable connection. */
@@ -38,10 +41,11 @@ public final class ReplicaDetector {
     }
 
     ReplicaDetector(LongSupplier nanoClock) {
-        this(nanoClock, newProbes());
+        this(nanoClock, newProbes(), false);
     }
 
-    private ReplicaDetector(LongSupplier nanoClock, Cache<Connection, ServerProbe> probes) {
+    private ReplicaDetector(LongSupplier nanoClock, Cache<Connection, ServerProbe> probes, boolean isShared) {
+        this.isShared = isShared;
         this.nanoClock = nanoClock;
         this.probes = probes;
     }
@@ -53,7 +57,12 @@ public final class ReplicaDetector {
             probes = newProbes();
             sharedProbes = new WeakReference<>(probes);
         }
-        return new ReplicaDetector(System::nanoTime, probes);
+        return new ReplicaDetector(System::nanoTime, probes, true);
+    }
+
+    /** Returns whether the {@link #role} of any detector {@link #withSharedAnswers} has been that of a replica. */
+    public static boolean hasSharedReplica() {
+        return hasSharedReplica;
     }
 
     private static Cache<Connection, ServerProbe> newProbes() {
@@ -88,9 +97,13 @@ public final class ReplicaDetector {
 
     private ServerRole classify(Observation observation) {
         String id = observation.server.id();
-        return id != null && !observation.server.reportsReplica() && isBesidePrimary(id, observation)
+        ServerRole role = id != null && !observation.server.reportsReplica() && isBesidePrimary(id, observation)
                 ? ServerRole.REPLICA
                 : observation.server.role();
+        if (isShared && role == ServerRole.REPLICA) {
+            hasSharedReplica = true;
+        }
+        return role;
     }
 
     private boolean isBesidePrimary(String id, Observation observation) {

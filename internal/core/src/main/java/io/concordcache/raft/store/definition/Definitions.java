@@ -196,7 +196,7 @@ public final class Definitions {
         return outcome;
     }
 
-    private static void destroyAmendments(CacheStore store, List<Long> amendments) {
+    static void destroyAmendments(CacheStore store, List<Long> amendments) {
         for (long id : amendments) {
             try {
                 var _ = store.execute(new ControlCommand.DestroyCache(id));

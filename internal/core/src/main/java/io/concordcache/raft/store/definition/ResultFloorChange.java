@@ -25,7 +25,7 @@ public final class ResultFloorChange {
             CacheDefinition next = Amendment.next(now, inForce, Amendment.asked(inForce), by);
             if (store.execute(new ControlCommand.CreateCache(Amendment.withResultFloor(next, floor)))
                     .held()) {
-                Amendment.ids(inForce).forEach(id -> store.execute(new ControlCommand.DestroyCache(id)));
+                Definitions.destroyAmendments(store, Amendment.ids(inForce));
                 return;
             }
         }
