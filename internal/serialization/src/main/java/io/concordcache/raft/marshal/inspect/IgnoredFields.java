@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,12 @@ public final class IgnoredFields {
     public interface Slot {
         /** Returns a copy of the object with this part in the place. Throws a runtime exception if it does not fit. */
         Object with(Object part);
+    }
+
+    private enum Verdict {
+        IGNORED,
+        COMPARED,
+        UNTESTED
     }
 
     private final Object whole;
@@ -39,8 +46,12 @@ public final class IgnoredFields {
      * @param values the fields of the bean that is in the slot
      */
     public boolean ignores(ObjectShape shape, List<@Nullable Object> values, int field, Slot slot) {
+        return test(shape, values, field, slot) == Verdict.IGNORED;
+    }
+
+    private Verdict test(ObjectShape shape, List<@Nullable Object> values, int field, Slot slot) {
         Object value = values.get(field);
-        boolean isTested = false;
+        Verdict verdict = Verdict.UNTESTED;
         List<@Nullable Object> others =
                 new ArrayList<>(OtherValues.of(value, shape.fields().get(field).getType()));
         if (others.isEmpty() && value != null) {
@@ -53,12 +64,12 @@ public final class IgnoredFields {
                     && !(copy instanceof Record
                             && OtherValues.areEqual(value, shape.read(copy).get(field)))) {
                 if (!fits(slot, copy)) {
-                    return false;
+                    return Verdict.COMPARED;
                 }
-                isTested = true;
+                verdict = Verdict.IGNORED;
             }
         }
-        return isTested;
+        return verdict;
     }
 
     /** Returns whether two values of an ignored field make unequal objects. Both equal this one, so {@code equals} is then not transitive. */
@@ -83,9 +94,21 @@ public final class IgnoredFields {
         for (Class<?> type = bean.getClass(); type != null; type = type.getSuperclass()) {
             ObjectShape shape = shapes.apply(type);
             if (shape != null && fits(_ -> slot.with(shape.create(shape.read(bean))), bean)) {
+                if (general != null && comparesMore(general, shape, bean, slot)) {
+                    break;
+                }
                 general = shape;
             }
         }
         return general;
+    }
+
+    /** A subclass may accept each instance of its superclass, and still compare its own fields with those of its own kind. */
+    private boolean comparesMore(ObjectShape subclass, ObjectShape superclass, Object bean, Slot slot) {
+        List<@Nullable Object> values = subclass.read(bean);
+        return IntStream.range(0, values.size())
+                .anyMatch(
+                        field -> !superclass.fields().contains(subclass.fields().get(field))
+                                && test(subclass, values, field, slot) == Verdict.COMPARED);
     }
 }

@@ -389,6 +389,28 @@ class KeyReducerTest {
                 .hasMessageContainingAll("$IdIfBothHaveOne", "'id'", "Set that field");
     }
 
+    /** Not transitive: it compares its currency only with that of another of its kind. */
+    static final class Foreign extends Account {
+        final String currency;
+
+        Foreign(long id, String currency) {
+            super(id);
+            this.currency = currency;
+        }
+
+        @Override
+        @SuppressWarnings("EqualsHashCode") // hashCode is inherited
+        public boolean equals(Object other) {
+            return super.equals(other) && (!(other instanceof Foreign that) || currency.equals(that.currency));
+        }
+    }
+
+    @Test
+    void aSubclassIsKeptIfItComparesItsOwnField() {
+        assertBytesFollowEquals(
+                List.of(() -> new Foreign(1, "EUR"), () -> new Foreign(1, "USD"), () -> new Foreign(1, "EUR")));
+    }
+
     record Strict(long id, Account owner) implements Serializable {
         Strict {
             Objects.requireNonNull(owner);
