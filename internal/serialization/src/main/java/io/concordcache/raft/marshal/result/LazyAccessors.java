@@ -1,5 +1,7 @@
 package io.concordcache.raft.marshal.result;
 
+import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -9,11 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a throwaway copy compute a field on demand, as it does for a cached hash code. Calls only {@code hashCode}, {@code toString} and getters
+ * Lets a copy compute a field on demand, as it does for a cached hash code. Calls only {@code hashCode}, {@code toString} and getters
  * that are named after the field, because other methods may have side effects.
  */
 final class LazyAccessors {
@@ -31,22 +34,28 @@ final class LazyAccessors {
         return field.getType().isPrimitive() ? Array.get(Array.newInstance(field.getType(), 1), 0) : null;
     }
 
-    /** Empties the field and calls its accessors. Returns false if there are none, or if one fails. */
-    static boolean recompute(Field field, Object copy) {
+    /** Calls the accessors of the field while it is empty, and returns the object that has the outcome; null if there are none, or if one fails. */
+    static @Nullable Object recompute(Field field, Object copy) {
         List<Method> accessors =
                 OF_CLASS.get(copy.getClass()).computeIfAbsent(field, each -> find(each, copy.getClass()));
         if (accessors.isEmpty()) {
-            return false;
+            return null;
+        }
+        // Decoding may have returned one of the application's own objects, whose field must not be emptied.
+        Object emptied = Objects.equals(emptyValue(field), FieldLayout.get(field, copy))
+                ? copy
+                : FieldCopier.copyWithout(copy, List.of(field));
+        if (emptied == null) {
+            return null;
         }
         try {
-            field.set(copy, emptyValue(field));
             for (Method accessor : accessors) {
-                accessor.invoke(copy);
-                accessor.invoke(copy); // a counter must not pass for a derived value
+                accessor.invoke(emptied);
+                accessor.invoke(emptied); // a counter must not pass for a derived value
             }
-            return true;
+            return emptied;
         } catch (ReflectiveOperationException e) {
-            return false;
+            return null;
         }
     }
 

@@ -200,11 +200,12 @@ final class ResultComparison extends GraphComparison<String> {
             return true;
         }
         // A finding means that the field itself has survived, and that the loss is within its object.
-        if (finding != null || !LazyAccessors.recompute(field, copy)) {
+        Object recomputed = finding == null ? LazyAccessors.recompute(field, copy) : null;
+        if (recomputed == null) {
             return false;
         }
         Object expected = Objects.equals(LazyAccessors.emptyValue(field), held) ? restored : held;
-        boolean isDerived = compare(expected, FieldLayout.get(field, copy)) != Result.DIFFERENT;
+        boolean isDerived = compare(expected, FieldLayout.get(field, recomputed)) != Result.DIFFERENT;
         finding = null;
         return isDerived;
     }

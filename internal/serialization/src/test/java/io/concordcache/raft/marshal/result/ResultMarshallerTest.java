@@ -102,6 +102,32 @@ class ResultMarshallerTest {
         assertThat(results.findLoss(note)).contains("field views");
     }
 
+    /** Is read as the application's own instance. */
+    static class Country implements Serializable {
+        static final Country KNOWN = new Country("Germany");
+
+        private String name;
+
+        Country(String name) {
+            this.name = name;
+        }
+
+        String getName() {
+            return name;
+        }
+
+        private Object readResolve() {
+            return KNOWN;
+        }
+    }
+
+    @Test
+    void theComparisonLeavesASharedObjectUnchanged() {
+        assertThat(new ResultMarshaller(STANDARD, STANDARD).findLoss(new Country("Deutschland")))
+                .contains("field name");
+        assertThat(Country.KNOWN.getName()).isEqualTo("Germany");
+    }
+
     @Test
     void aTreeOfJackson3KeepsItsNumbers() {
         ResultMarshaller results = new ResultMarshaller(STANDARD, STANDARD);
