@@ -15,7 +15,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.core.env.Environment;
 
 /**
  * Replaces the cache manager that Spring Boot has created for another provider by one on Concord, with the same limits. Leaves it in
@@ -26,7 +25,13 @@ final class CacheManagerReplacer implements BeanPostProcessor, PriorityOrdered, 
     private static final String BOOT_MANAGER = "cacheManager";
     private static final String CONCORD_MANAGER = "concordCacheManager";
 
+    private final String type;
     private @Nullable ConfigurableListableBeanFactory factory;
+
+    /** @param type the provider's value for {@code spring.cache.type}, a property that is not set at run time after ahead-of-time processing */
+    CacheManagerReplacer(String type) {
+        this.type = type;
+    }
 
     @Override
     public void setBeanFactory(BeanFactory beans) {
@@ -47,7 +52,6 @@ final class CacheManagerReplacer implements BeanPostProcessor, PriorityOrdered, 
                 || !beans.containsBean(CONCORD_MANAGER)) {
             return bean;
         }
-        String type = beans.getBean(Environment.class).getRequiredProperty("spring.cache.type");
         ProviderConfiguration configuration;
         try {
             configuration = read(original, type, beans);

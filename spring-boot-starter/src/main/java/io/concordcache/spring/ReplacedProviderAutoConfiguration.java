@@ -1,9 +1,10 @@
 package io.concordcache.spring;
 
+import io.concordcache.jcache.ConcordCachingProvider;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -72,14 +74,14 @@ public class ReplacedProviderAutoConfiguration {
                     || hasBean(javax.cache.CacheManager.class.getName())
                     || keepsOtherJCacheProvider()
                     || hasText(TYPE)
-                    || hasBean(CacheManager.class.getName())
-                    || hasBean(Cache.class.getName())) {
+                    || hasOwnCaches()) {
                 return;
             }
             String type = configuredType();
             if (type != null) {
                 select(TYPE, type);
                 RootBeanDefinition replacer = new RootBeanDefinition(CacheManagerReplacer.class);
+                replacer.getConstructorArgumentValues().addIndexedArgumentValue(0, type);
                 replacer.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
                 registry.registerBeanDefinition("concordCacheManagerReplacer", replacer);
             }
@@ -91,25 +93,47 @@ public class ReplacedProviderAutoConfiguration {
                     .addFirst(new MapPropertySource("cacheProviderBeforeConcord", Map.of(property, value)));
         }
 
-        /** Concord cannot read the XML file of a provider such as Ehcache. */
+        /** Spring Boot has used such a provider if it was the only one. */
         private boolean keepsOtherJCacheProvider() {
-            String file = environment.getProperty("spring.cache.jcache.config", "");
-            if (!file.strip().toLowerCase(Locale.ROOT).endsWith(".xml")) {
-                return false;
-            }
             List<String> others = DisabledProviderInitializer.otherProviders(loader);
-            if (others.size() != 1) {
+            String reason = others.size() == 1 ? reasonToKeep(others.getFirst()) : null;
+            if (reason == null) {
                 return false;
             }
             select(JCACHE_PROVIDER, others.getFirst());
             LoggerFactory.getLogger(ReplacedProviderAutoConfiguration.class)
                     .warn(
-                            "Spring's caches stay on {}, because Concord cannot adopt its configuration in spring.cache.jcache.config. To use"
-                                    + " Concord, move the limits to concord.caches.* and remove that property (see docs/migration.md). To end this"
-                                    + " warning, name that provider in {}",
+                            "Spring's caches stay on {}, and the starter opens no store, because {}. To use Concord anyway, move the limits to"
+                                    + " concord.caches.* and set {}={} (see docs/migration.md). To end this warning, name the other provider there",
                             others.getFirst(),
-                            JCACHE_PROVIDER);
+                            reason,
+                            JCACHE_PROVIDER,
+                            ConcordCachingProvider.class.getName());
             return true;
+        }
+
+        /** Only Ehcache is known to be private and to have no limits if it is given no file. */
+        private @Nullable String reasonToKeep(String provider) {
+            String file =
+                    environment.getProperty("spring.cache.jcache.config", "").strip();
+            if (file.matches("(?i).*\\.(xml|ya?ml|json)")) {
+                return "Concord cannot read the file in spring.cache.jcache.config";
+            }
+            boolean isUsed = hasBean(CacheAspectSupport.class.getName())
+                    && environment.getProperty(TYPE, "").strip().matches("(?i)(jcache)?")
+                    && !hasOwnCaches();
+            boolean choosesConcord = !file.isEmpty()
+                    || ConcordCachingProvider.class
+                            .getName()
+                            .equals(System.getProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER))
+                    || new ConcordProperties(environment).namesCluster();
+            return isUsed && !choosesConcord && !provider.startsWith("org.ehcache.")
+                    ? "the instances may share them, and without concord.servers or concord.members each would have its own"
+                    : null;
+        }
+
+        private boolean hasOwnCaches() {
+            return hasBean(CacheManager.class.getName()) || hasBean(Cache.class.getName());
         }
 
         /** Follows Spring Boot's order of preference. Returns null if the application would lose nothing. */

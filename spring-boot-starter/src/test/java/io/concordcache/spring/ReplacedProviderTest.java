@@ -116,6 +116,21 @@ class ReplacedProviderTest {
         assertAdopted(application.withBean(CaffeineSpec.class, () -> CaffeineSpec.parse("maximumSize=3")), 3, ETERNAL);
     }
 
+    /** After ahead-of-time processing, an application has the bean definitions, but not the properties that were added with them. */
+    @Test
+    void theBeanDefinitionsSuffice() {
+        assertAdopted(
+                application
+                        .withPropertyValues(SPEC + "maximumSize=3")
+                        .withInitializer(
+                                context -> context.addBeanFactoryPostProcessor(_ -> assertThat(context.getEnvironment()
+                                                .getPropertySources()
+                                                .remove("cacheProviderBeforeConcord"))
+                                        .isNotNull())),
+                3,
+                ETERNAL);
+    }
+
     @Test
     void aCustomizerSetsTheLimitsOfOneCache() {
         withCustomizer(application.withPropertyValues(SPEC + "maximumSize=5"), "CacheManagerCustomizer", any -> {
