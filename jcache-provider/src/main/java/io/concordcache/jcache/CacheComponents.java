@@ -233,6 +233,7 @@ final class CacheComponents<K, V> {
             return;
         }
         watcher.update(); // statistics may have been enabled in an outage
+        facade.results.applyDefinition(now.definition());
         if (WriterAttribute.needsWriter(now.definition()) && !configuration.isWriteThrough()) {
             loaderAndWriter.refuseChanges(name);
         }

@@ -279,7 +279,11 @@ public final class DeferredInvalidations {
                 return;
             }
             CacheInfo info = store.cache(cacheName);
-            if (info != null && manager.ownership(cacheName).admits(info.definition())) {
+            // An instance keeps a cache that was claimed while it had it open.
+            CacheComponents<?, ?> open = manager.openCache(cacheName);
+            if (info != null
+                    && ((open != null && open.matches(info))
+                            || manager.ownership(cacheName).admits(info.definition()))) {
                 var _ = store.clearSlots(info.id(), slots);
             }
         } catch (StoreException e) {

@@ -4,7 +4,9 @@ import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.ResultReader;
 import io.concordcache.raft.commit.ReadDeadline;
+import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.ResultFloor;
 import io.concordcache.raft.marshal.inspect.ValueType;
@@ -92,6 +94,15 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
     public void miss() {
         if (hasLostWritesSince(known)) {
             var _ = read(0);
+        }
+    }
+
+    /** Adopts a higher floor. An instance that has started after a rollback may have accepted entries before another one recorded it. */
+    void applyDefinition(CacheDefinition inForce) {
+        long floor = Amendment.resultFloor(inForce).version();
+        Known last = known;
+        if (floor > last.floor) {
+            known = new Known(floor, last.rollbacks, last.recoveries, last.readNanos, last.newest);
         }
     }
 

@@ -107,6 +107,18 @@ class CacheOwnershipTest {
     }
 
     @Test
+    void anInstanceThatKeepsAClaimedCacheOpenStillClearsItAfterAnOutage() {
+        ConcordCacheManager earlier = unnamed();
+        Cache<Object, Object> old = create(earlier, "names");
+        old.put(7, "anna");
+        assertThat(named("shop").getCache("names").get(7)).isEqualTo("anna");
+
+        earlier.unwrap(DeferredInvalidations.class).clear("names");
+
+        assertThat(old.get(7)).isNull();
+    }
+
+    @Test
     void aBackupWithoutOwnersLeavesTheOwner(@TempDir Path backups) {
         create(unnamed(), "names").put(7, "anna");
         ConcordCacheManager shop = named("shop");

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.jcache.operation.CacheClient;
+import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Mutation;
+import io.concordcache.raft.core.value.Suspension;
 import io.concordcache.raft.member.BasicRoles;
 import io.concordcache.raft.member.FreePorts;
 import io.concordcache.raft.member.StoreRole;
@@ -165,6 +170,28 @@ class WriterFailuresTest extends RolesFixture {
         gate.release();
 
         assertThat(List.of(write.get(), read.get(), asynchronous.get())).containsExactly(1, 2, 2);
+    }
+
+    @ParameterizedTest
+    @BasicRoles
+    void aLoadThatOutlastsTheLockOfADeadWriterIsRefused(StoreRole role) {
+        open(role, writeThrough());
+        CacheClient client = there.components().client;
+        Bytes key = there.components().codec.key("k");
+        for (Runnable finder : List.<Runnable>of(() -> there.containsKey("k"), () -> there.replace("k", 3))) {
+            here.put("k", 1);
+            client.write(key, Condition.PRESENT, new Mutation.Touch(Suspension.ttl(60_000)));
+            database.afterRead.set(() -> {
+                database.rows.put("k", 2);
+                client.write(key, Condition.PRESENT, new Mutation.Touch(Suspension.ttl(0)));
+                await().pollInterval(Duration.ofMillis(2)).until(() -> {
+                    finder.run();
+                    return client.getAllIfAllowed(List.of(key)).getFirst() == null;
+                });
+            });
+            assertThat(here.get("k")).isEqualTo(1);
+            assertHits(here, 2);
+        }
     }
 
     private long deadline() {

@@ -1,6 +1,7 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Condition;
 import io.concordcache.raft.core.value.Entry;
@@ -135,8 +136,9 @@ public final class SuspendedReads {
         });
     }
 
-    /** Lets the key be loaded again. Does not wait. */
+    /** Lets the key be loaded again, but not by a load that may have read the row before the writer changed it. Does not wait. */
     private void evictAbandoned(Bytes key, Entry entry) {
+        var _ = store.submit(new LoadCommand.FenceLoads(cacheId, List.of(key)));
         var _ = store.submit(new Command.Write(cacheId, key, new Condition.VersionIs(entry.version()), Mutation.EVICT));
     }
 }

@@ -187,7 +187,7 @@ final class WriteThrough {
             return lockPrefix(List.of(key)).get(0);
         }
 
-        /** Records a granted lock, and returns its entry. Evicts one that an earlier holder has left suspended. */
+        /** Records a granted lock, and returns its entry. Evicts one that an earlier holder has left suspended, and refuses the loads in flight. */
         private @Nullable EntrySnapshot add(Bytes key, Outcome granted, @Nullable Entry readBefore) {
             long token = granted.afterVersion();
             long stamp = client.loadStamp(token);
@@ -200,6 +200,7 @@ final class WriteThrough {
                 entry = Suspension.hide(client.getAllStored(List.of(key)).get(0));
             }
             if (entry == null) {
+                locks.put(key, new LockedKey(key, token, 0, Expiry.NEVER, client.fenceLoads(List.of(key))));
                 client.evict(key, granted.beforeVersion());
             } else {
                 locks.put(key, new LockedKey(key, token, entry.version(), entry.expiresAtMillis(), stamp));
