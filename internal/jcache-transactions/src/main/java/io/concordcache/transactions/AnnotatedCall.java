@@ -30,6 +30,9 @@ public final class AnnotatedCall {
     /** The puts and evictions that precede the method. Guarded by this, like {@link #precautions}. */
     private final List<TargetKey> earlyChanges = new ArrayList<>(0);
 
+    /** The actions that undo {@link #hideResultsIn}. Guarded by this. */
+    private final List<Runnable> reveals = new ArrayList<>(0);
+
     private volatile @Nullable CacheTransaction enclosing;
     private volatile @Nullable CacheTransaction own;
     private volatile boolean isRunning;
@@ -176,7 +179,20 @@ public final class AnnotatedCall {
     public void enter() {
         isRunning = true;
         keepRenewing(transaction());
+        if (enclosing instanceof CacheTransaction outer) {
+            hideResultsIn(outer);
+        }
         coordinator.push(this);
+    }
+
+    /** A method that clears a cache, or whose key is unknown, may outdate any result, and its transaction sees that write at once. */
+    private synchronized void hideResultsIn(CacheTransaction transaction) {
+        if (hasChanges()) {
+            precautions.postponedTargets().forEach(target -> reveals.add(transaction.hideResults(target)));
+            earlyChanges.stream()
+                    .filter(change -> change.key() == null)
+                    .forEach(change -> reveals.add(transaction.hideResults(change.target())));
+        }
     }
 
     private void keepRenewing(@Nullable CacheTransaction holder) {
@@ -206,8 +222,10 @@ public final class AnnotatedCall {
         precautions.lockCertain(Objects.requireNonNull(borrower), certain);
     }
 
-    public void exit() {
+    public synchronized void exit() {
         isRunning = false;
+        reveals.forEach(Runnable::run);
+        reveals.clear();
         coordinator.pop();
         discardLoads(transaction());
     }
@@ -330,6 +348,7 @@ public final class AnnotatedCall {
         committing = null;
         if (enclosing == null && borrower == null && isOwnTransaction.test(name)) {
             borrower = inner;
+            hideResultsIn(inner);
             mayHaveCommitted |= ending != null && !isRolledBack;
             isRolledBack = false;
             if (own instanceof CacheTransaction held) {

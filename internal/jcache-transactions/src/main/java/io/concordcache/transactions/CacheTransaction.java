@@ -67,6 +67,9 @@ public final class CacheTransaction {
     /** The caches whose results are outdated if the transaction commits. It bypasses them too. */
     private final Set<CacheTarget> outdated = new HashSet<>();
 
+    /** The caches of {@link #hideResults}, once for each running method. */
+    private final List<CacheTarget> hidden = new ArrayList<>(0);
+
     private final Set<String> bypassed = new HashSet<>();
     private final Set<TargetKey> reported = new HashSet<>();
     private final AtomicLong sequence = new AtomicLong();
@@ -151,11 +154,25 @@ public final class CacheTransaction {
                 ? null
                 : this.<@Nullable Lookup>locked(() -> {
                     CacheChanges changes = caches.get(cache);
-                    if (bypassed.contains(cache.getName())) {
+                    if (bypassed.contains(cache.getName()) || isHidden(cache.getName(), key)) {
                         return new Lookup(null);
                     }
                     return changes == null || hasEnded() ? null : changes.lookUp(key);
                 });
+    }
+
+    /** Makes the results of a cache miss in this transaction, until the returned action runs. Direct puts are still found. */
+    Runnable hideResults(CacheTarget target) {
+        runLocked(() -> {
+            isEmpty = false;
+            hidden.add(target);
+        });
+        return () -> runLocked(() -> hidden.remove(target));
+    }
+
+    private boolean isHidden(String cacheName, Object key) {
+        return !hidden.isEmpty()
+                && hidden.stream().anyMatch(target -> target.name().equals(cacheName) && target.mayBeResult(key));
     }
 
     /** Removes now, and keeps old values out until the end. Returns whether there was an entry. */

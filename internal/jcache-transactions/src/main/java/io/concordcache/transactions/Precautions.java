@@ -33,6 +33,10 @@ final class Precautions {
         return !postponed.isEmpty();
     }
 
+    List<CacheTarget> postponedTargets() {
+        return postponed.stream().map(ExpectedChange::target).toList();
+    }
+
     /** Returns whether a change has no lock yet. */
     boolean isIncomplete() {
         return !locked.containsAll(expected) || expected.stream().anyMatch(change -> change.key() == null);

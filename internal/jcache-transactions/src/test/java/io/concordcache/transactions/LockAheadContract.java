@@ -58,6 +58,18 @@ public abstract class LockAheadContract extends FailureRulesContract {
     }
 
     @Test
+    public void aMethodReadsItsOwnChange() {
+        writers().forEach((name, write) -> {
+            String key = cachedKey();
+            write.accept(
+                    key,
+                    () -> assertThat(List.of(methods.get(key, () -> "old"), methods.get(key, () -> "new")))
+                            .as(name)
+                            .containsExactly("old", "new"));
+        });
+    }
+
+    @Test
     public void aMethodThatThrowsAfterItsChangeLeavesNoOldValue() {
         Runnable error = () -> {
             throw new LinkageError("no mail server");

@@ -185,7 +185,9 @@ public abstract class TransactionRulesContract extends LockAheadContract {
                         .isLessThan(10);
             });
 
-            assertThat(runs).hasValue(1);
+            if (afterClear != early) {
+                assertThat(runs).hasValue(1);
+            }
             assertThat(keys.subList(0, 2)).map(this::read).containsExactly(MISS, afterClear != early ? 1 : MISS);
             assertThat(keys.subList(2, 22)).map(this::read).containsOnly("new");
         }
