@@ -289,6 +289,7 @@ final class SessionFactoryCache implements RegionContext {
             WriteTranslator created =
                     new WriteTranslator(this, requireIntegration().get().mappedTables());
             translator = created;
+            store().clearAfterRollbacks(this::regions);
             DatabaseCheck checking = new DatabaseCheck(
                     this,
                     new FactoryCheck(this, created, this::regions, this::createQuerySpaces),

@@ -153,7 +153,7 @@ class ClientLoadsTest {
     }
 
     @Test
-    void regionsFollowAServerOnAnOlderDirectory(@TempDir Path root) throws IOException {
+    void aServerOnAnOlderDirectoryServesNoOldState(@TempDir Path root) throws IOException {
         queryUntilAllIsCached();
         other.close(); // it cannot leave the registry once its member has stopped, and the next test would wait for it
         Member server = cluster.members().get(0);
@@ -169,11 +169,11 @@ class ClientLoadsTest {
         Disks.delete(data);
         Disks.copy(root.resolve("older"), data);
         cluster.startMember(server);
-        awaitHit("old"); // the store's state, until the region is cleared
-        assertThat(store.rollbacks()).isOne();
-        client.getCache().evictAll();
-        assertThat(name(1)).isEqualTo("new");
-        awaitHit("new");
+        await().until(() -> {
+            assertThat(name(1)).isEqualTo("new");
+            return store.rollbacks() == 1;
+        });
+        await().until(() -> Databases.selects(client, () -> assertThat(name(1)).isEqualTo("new")) == 0);
         client.inTransaction(session -> session.find(Item.class, 1L).name = "newest");
         assertThat(name(1)).isEqualTo("newest");
         awaitHit("newest");

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,17 +12,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Invalidates changes that were committed without a soft lock, by clearing their roles or replaying the
- * {@link Outbox}. This node does not read the cache until that is done. Outages are detected by the store, not here.
+ * {@link Outbox}. After a rollback of the store, which has lost invalidations, it clears all regions. This node does not read the cache until that is done. Outages are detected by the store, not here.
  * Thread-safe.
  */
 public final class RegionRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(RegionRecovery.class);
+
+    /** The change of a region that is cleared because of a rollback. */
+    private static final Object ROLLBACK = new Object();
 
     private final CacheStore store;
     private final RoleClearer clearer;
@@ -39,6 +44,8 @@ public final class RegionRecovery {
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long covered;
+    private volatile long coveredRollbacks;
+    private volatile Supplier<List<? extends RegionHandle>> regions = List::of;
     private volatile @Nullable Outbox outbox;
 
     /** Whether the last attempt failed. Guarded by this. */
@@ -49,6 +56,7 @@ public final class RegionRecovery {
         this.clearer = clearer;
         this.timer = timer;
         this.lockTimeout = lockTimeout;
+        coveredRollbacks = store.rollbacks();
     }
 
     /**
@@ -56,7 +64,20 @@ public final class RegionRecovery {
      * it leaves {@link #inFlight}.
      */
     boolean isComplete() {
-        return store.outage() == null && inFlight.get() == 0 && covered == requested.get();
+        return store.outage() == null && inFlight.get() == 0 && covered == requested.get() && coversRollbacks();
+    }
+
+    /** Returns false, and requests a recovery, if the store has lost writes since the last one. Does not block. */
+    boolean coversRollbacks() {
+        boolean isCovered = coveredRollbacks == store.rollbacks();
+        if (!isCovered) {
+            request();
+        }
+        return isCovered;
+    }
+
+    void setRegions(Supplier<List<? extends RegionHandle>> all) {
+        regions = all;
     }
 
     @Nullable
@@ -100,7 +121,12 @@ public final class RegionRecovery {
             return; // the end of an outage triggers another request
         }
         try {
+            long rollbacks = store.rollbacks();
+            if (rollbacks != coveredRollbacks) {
+                regions.get().forEach(region -> dirty.putIfAbsent(RoleHandle.ofRegion(region), ROLLBACK));
+            }
             Map.copyOf(dirty).forEach(this::clear);
+            coveredRollbacks = rollbacks;
             Outbox table = outbox;
             if (table != null) {
                 table.recover();
@@ -127,9 +153,11 @@ public final class RegionRecovery {
         CacheInfo cache = store.cache(cacheName);
         if (cache != null) {
             var _ = clearer.clear(cache.id(), role, RoleLock.ALL, ClearCause.OUTAGE);
-            LOG.warn(
-                    "Cleared {}, which transactions changed without a lock",
-                    role.isAlone() ? cacheName : role.name() + " in " + cacheName);
+            if (!ROLLBACK.equals(change)) { // of which the client has warned
+                LOG.warn(
+                        "Cleared {}, which transactions changed without a lock",
+                        role.isAlone() ? cacheName : role.name() + " in " + cacheName);
+            }
         }
         dirty.remove(role, change);
     }

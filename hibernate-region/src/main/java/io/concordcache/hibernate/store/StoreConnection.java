@@ -224,6 +224,11 @@ public final class StoreConnection implements AutoCloseable {
         recovery.setOutbox(to);
     }
 
+    /** Names the regions that are cleared when the store has lost writes. */
+    public void clearAfterRollbacks(Supplier<List<? extends RegionHandle>> regions) {
+        recovery.setRegions(regions);
+    }
+
     /** Returns the outbox, or null unless the policy is {@link LockFailurePolicy#OUTBOX}. */
     public @Nullable Outbox outbox() {
         return recovery.outbox();
@@ -281,7 +286,8 @@ public final class StoreConnection implements AutoCloseable {
             return null;
         }
         try {
-            return read.get();
+            T result = read.get();
+            return recovery.coversRollbacks() ? result : null; // this read may have revealed one
         } catch (StoreException e) {
             if (StoreCacheHandle.isMissing(e)) {
                 reopenLater(region);

@@ -109,7 +109,7 @@ final class LogTracker implements LinkHistory.Listener {
     private void forgetLog() {
         LOG.warn(
                 "The members {} have restarted with an older state, and lost their newest writes;"
-                        + " removed entries may be back, so clear the Hibernate regions, and the caches that your own code fills from a database",
+                        + " removed entries may be back, so clear the caches that your own code fills from a database",
                 members.get());
         configurationIndex = -1;
         onNewLog.run();
