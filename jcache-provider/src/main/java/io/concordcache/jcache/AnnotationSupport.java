@@ -11,13 +11,16 @@ import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.inspect.ValueType;
+import io.concordcache.raft.marshal.result.ResultEnvelope;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * notify listeners like those of the cache.
  */
 public final class AnnotationSupport {
+    private static final int SAMPLE_SIZE = 32;
+
     /** Declared as a value type of each cache in which annotated methods store their results. */
     public static final Type METHOD_RESULTS = MethodResults.class;
 
@@ -84,6 +89,22 @@ public final class AnnotationSupport {
             }
         }
         return found;
+    }
+
+    /** See {@link io.concordcache.spi.CacheAccess#holdsOnlyDirectPuts}. */
+    boolean holdsOnlyDirectPuts(@Nullable Object key) {
+        List<Bytes> keys = new ArrayList<>();
+        Iterator<Bytes> candidates = key == null
+                ? components.client.keys()
+                : List.of(codec().key(key)).iterator();
+        while (keys.size() < SAMPLE_SIZE && candidates.hasNext()) {
+            keys.add(candidates.next());
+        }
+        List<Entry> entries =
+                components.client.getAll(keys).stream().filter(Objects::nonNull).toList();
+        return !entries.isEmpty()
+                && entries.stream()
+                        .noneMatch(entry -> ResultEnvelope.isIn(entry.value().unwrap()));
     }
 
     /** Returns whether the application has asked for the failures of the class filter, as tests do. */

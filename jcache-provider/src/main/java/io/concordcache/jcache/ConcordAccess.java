@@ -124,6 +124,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
+    public boolean holdsOnlyDirectPuts(@Nullable Object key) {
+        return support.holdsOnlyDirectPuts(key);
+    }
+
+    @Override
     public boolean isResultClass(Class<?> type) {
         return holdsMethodResults() && support.isResultClass(type);
     }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.cache.configuration.MutableConfiguration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.context.ApplicationContext;
@@ -88,6 +91,44 @@ class SeparateApplicationsTest {
         application(other)
                 .withPropertyValues("concord.caches.quotes.application=shop")
                 .run(sharing -> assertThat(runs(sharing)).isZero());
+    }
+
+    @EnableCaching
+    static class Caching {}
+
+    /** Stores no results itself. */
+    static class Editor {
+        @CacheEvict("quotes")
+        public void edit(String item) {
+            throw new IllegalStateException("after the change");
+        }
+
+        @CacheEvict(cacheNames = "quotes", allEntries = true)
+        public void editAll(String item) {
+            throw new IllegalStateException("after the change");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anApplicationThatOnlyEvictsLocksResultsAndSparesDirectPuts(boolean clears) {
+        Boot.with()
+                .withUserConfiguration(Caching.class, Editor.class)
+                .withPropertyValues("spring.application.name=shop", "concord.servers=" + server.address())
+                .run(office -> application("shop").run(shop -> {
+                    Editor editor = office.getBean(Editor.class);
+                    ThrowingCallable edit = clears ? () -> editor.editAll("tea") : () -> editor.edit("tea");
+                    spring(shop).getCache("quotes").put("tea", "direct");
+                    assertThatThrownBy(edit).hasMessage("after the change");
+                    assertThat(spring(shop).getCache("quotes").get("tea", String.class))
+                            .isEqualTo("direct");
+
+                    spring(shop).getCache("quotes").clear();
+                    assertThat(runs(shop)).isOne();
+                    assertThat(runs(shop)).isOne();
+                    assertThatThrownBy(edit).hasMessage("after the change");
+                    assertThat(runs(shop)).isEqualTo(2);
+                }));
     }
 
     @Test

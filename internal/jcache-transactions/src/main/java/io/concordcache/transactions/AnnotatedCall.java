@@ -152,7 +152,7 @@ public final class AnnotatedCall {
     /** Applies an eviction that precedes the method, and keeps the key locked until the call ends. The key is null for all entries. */
     public synchronized void evictEarly(CacheTarget target, @Nullable Object key, Work work) {
         boolean isInTransaction = enclosing != null || work == Work.TRANSACTIONAL;
-        if (!isInTransaction && !(target.mayHoldResults() && target.hasSoftLocks())) {
+        if (!isInTransaction && !((target.mayHoldResults() || target.mayBeResult(key)) && target.hasSoftLocks())) {
             var _ = target.remove(key);
             return;
         }

@@ -138,10 +138,14 @@ public abstract class CacheTarget {
     /** Returns whether a precaution may remove the key, or some entries if it is null. Never fails. */
     final boolean mayBeResult(@Nullable Object key) {
         boolean holdsResults = mayHoldResults();
-        if (key == null || (holdsResults && !hasDirectPuts)) {
+        if (holdsResults ? key == null || !hasDirectPuts : key == null && hasDirectPuts) {
             return holdsResults;
         }
         try {
+            if (key == null || !hasDirectPuts) {
+                // An application that only evicts knows the cache only by its entries.
+                return !Objects.equals(open(access -> access.holdsOnlyDirectPuts(key)), true);
+            }
             return !Objects.equals(
                     open(access -> directPuts().isResult(access.hash(key))
                             || (holdsResults && !isDirectPut(access, access.id(key)))),

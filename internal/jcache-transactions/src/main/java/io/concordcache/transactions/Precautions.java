@@ -97,7 +97,7 @@ final class Precautions {
 
     private List<ExpectedChange> takePostponed() {
         List<ExpectedChange> taken = postponed.stream()
-                .filter(change -> change.target().mayHoldResults())
+                .filter(change -> change.target().mayBeResult(null))
                 .toList();
         postponed.clear();
         locked.addAll(taken);

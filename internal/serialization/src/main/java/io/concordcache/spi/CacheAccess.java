@@ -179,6 +179,11 @@ public interface CacheAccess {
         return false;
     }
 
+    /** Reads whether a key has an entry that no annotated method has stored. For null, whether a sample of the cache has only such entries. */
+    default boolean holdsOnlyDirectPuts(@Nullable Object key) {
+        return true;
+    }
+
     /** Returns whether an annotated method is known to store objects of this class. */
     default boolean isResultClass(Class<?> type) {
         return false;
