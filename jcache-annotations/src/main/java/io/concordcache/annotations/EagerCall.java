@@ -58,6 +58,7 @@ final class EagerCall implements MutinyResults.Interception {
     }
 
     /** Runs a method that does not wait for locks. It may have done its work, so its key is then removed as after a cancellation. */
+    @SuppressWarnings("FutureReturnValueIgnored") // an invocation returns its stage as an object
     void runUnlocked() {
         isClaimed.set(true);
         var _ = Stages.of(() -> {
@@ -95,6 +96,7 @@ final class EagerCall implements MutinyResults.Interception {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // an invocation returns its stage as an object
     public @Nullable Object around(Invocation subscribe) throws Exception {
         if (!isClaimed.compareAndSet(false, true)) {
             return later.around(subscribe);

@@ -27,6 +27,7 @@ final class MutinyResults {
     }
 
     /** The stage of a subscription lasts until the {@code Multi} terminates, which then waits for the interception. */
+    @SuppressWarnings("FutureReturnValueIgnored") // an invocation returns its stage as an object
     static Object multi(Invocation method, Interception interception) {
         return Multi.createFrom().<Object>deferred(() -> {
             CompletableFuture<Boolean> mayStart = new CompletableFuture<>();
