@@ -110,7 +110,8 @@ final class CacheResultHandler<A extends Annotation> {
         Cache<GeneratedCacheKey, Throwable> exceptions =
                 resolved.exceptionResolver == null ? null : resolved.cacheUnlessFull(resolved.exceptionResolver, call);
         CacheTransaction.Lookup own = transactions.lookUp(cache, key);
-        Object cached = own == null ? cached(cache, key, resolved.resultType(call)) : own.value();
+        ValueType type = resolved.resultType(call);
+        Object cached = own == null ? cached(cache, key, type) : own.valueOf(type);
         if (cached != null) {
             resolved.meter.hit();
             if (own == null && Providers.access(cache).needsRefreshes()) {
@@ -120,7 +121,7 @@ final class CacheResultHandler<A extends Annotation> {
         }
         if (exceptions != null) {
             CacheTransaction.Lookup ownException = transactions.lookUp(exceptions, key);
-            if ((ownException == null ? cached(exceptions, key, exceptionType) : ownException.value())
+            if ((ownException == null ? cached(exceptions, key, exceptionType) : ownException.valueOf(exceptionType))
                     instanceof Throwable exception) {
                 resolved.meter.hit();
                 throw SingleFlight.asException(exception);

@@ -338,7 +338,10 @@ public final class AnnotatedCall {
         if (held != null && hasUnorderedValues) {
             held.dropValues();
         }
-        return held == null ? null : held.complete(!isRolledBack());
+        if (held != null && hasSilentRollback && !isRolledBack) {
+            held.rollBackTo(0); // other writes may have committed, so no entry comes back
+        }
+        return held == null ? null : held.complete(!isRolledBack);
     }
 
     // The events of the calling thread's transactions

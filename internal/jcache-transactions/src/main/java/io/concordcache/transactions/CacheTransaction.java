@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ReadMark;
 import java.time.Duration;
@@ -54,7 +55,12 @@ public final class CacheTransaction {
     }
 
     /** The transaction's own view of a key; the value is null for a miss. */
-    public record Lookup(@Nullable Object value) {}
+    public record Lookup(@Nullable Object value) {
+        /** Returns the value, or null if a method of this type cannot return it. */
+        public @Nullable Object valueOf(ValueType type) {
+            return value != null && type.admits(value, true) ? value : null;
+        }
+    }
 
     private final Mode mode;
     private final PersistenceContexts contexts;

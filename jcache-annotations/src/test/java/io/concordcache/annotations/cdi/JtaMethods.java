@@ -52,6 +52,11 @@ public class JtaMethods implements AnnotatedMethods {
         return body.get();
     }
 
+    @CacheResult
+    public Integer count(@CacheKey Object key, int row) {
+        return row;
+    }
+
     @Override
     @CachePut
     public Object put(@CacheKey Object key, @CacheValue Object value, Runnable body) {

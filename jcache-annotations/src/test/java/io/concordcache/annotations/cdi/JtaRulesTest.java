@@ -1,5 +1,6 @@
 package io.concordcache.annotations.cdi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.arjuna.ats.jta.cdi.TransactionExtension;
@@ -32,6 +33,17 @@ class JtaRulesTest {
                     .initialize();
             opened.push(container);
             return container.select(JtaMethods.class).get();
+        }
+
+        @Test
+        void aPendingValueOfAnotherTypeIsAMiss() {
+            JtaMethods jta = (JtaMethods) methods;
+            String key = newKey();
+            methods.newTransaction(() -> {
+                methods.get(key, () -> "text");
+                assertThat(jta.count(key, 1)).isEqualTo(1);
+                assertThat(jta.count(key, 2)).isEqualTo(1);
+            });
         }
 
         @Test

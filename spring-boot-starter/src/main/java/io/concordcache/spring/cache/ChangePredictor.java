@@ -33,18 +33,24 @@ final class ChangePredictor {
         certainty = ofAnnotation;
     }
 
-    /** Returns a cache that records the changes of Concord's caches, and ignores those of others. */
-    Cache viewOf(Cache cache, ErrorPolicy errors) {
-        return cache instanceof SpringCache ours ? new DryRunCache(ours, errors) : new NoOpCache(cache.getName());
+    /**
+     * Returns a cache that records the changes of Concord's caches, and ignores those of others.
+     *
+     * @param ours the resolved cache, or the one behind it; null if that is another provider's
+     */
+    Cache viewOf(Cache resolved, @Nullable SpringCache ours, ErrorPolicy errors) {
+        return ours == null ? new NoOpCache(resolved.getName()) : new DryRunCache(resolved, ours, errors);
     }
 
     /** Records the changes of one cache. */
     final class DryRunCache extends NoOpCache {
+        private final Cache resolved;
         private final SpringCache cache;
         private final ErrorPolicy errors;
 
-        DryRunCache(SpringCache cache, ErrorPolicy errors) {
+        DryRunCache(Cache resolved, SpringCache cache, ErrorPolicy errors) {
             super(cache.getName());
+            this.resolved = resolved;
             this.cache = cache;
             this.errors = errors;
         }
@@ -71,8 +77,10 @@ final class ChangePredictor {
         private void add(Object key, Consumer<RuntimeException> handler) {
             if (UNKNOWN_KEY.equals(key)) {
                 add(null, Certainty.UNKNOWN_KEY, this::onFailedClear);
-            } else {
+            } else if (resolved instanceof SpringCache) {
                 add(key, certainty, handler);
+            } else {
+                DecoratedCache.keysBehind(resolved, key).forEach(stored -> add(stored, certainty, handler));
             }
         }
 

@@ -1,13 +1,19 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.Redirection;
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spring.compat.SpringCheck;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
+import org.springframework.cache.support.NoOpCache;
 import org.springframework.cache.support.NullValue;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -21,13 +27,7 @@ final class DecoratedCache implements Cache {
     static final Redirection REDIRECTION = DecoratedCache::arrivalAt;
 
     private static final ThreadLocal<@Nullable Arrival> EXPECTED = new ThreadLocal<>();
-
-    private static final ClassValue<AtomicBoolean> CHANGES_VALUES = new ClassValue<>() {
-        @Override
-        protected AtomicBoolean computeValue(Class<?> decorator) {
-            return new AtomicBoolean();
-        }
-    };
+    private static final Logger LOG = LoggerFactory.getLogger(DecoratedCache.class);
 
     /** What the annotation is doing. Other calls of the wrapper, such as a lookup before a put, are direct ones. */
     private enum Operation {
@@ -41,12 +41,38 @@ final class DecoratedCache implements Cache {
     private final Object nativeCache;
     private final Cache view;
     private final boolean isLoad;
+    private final AtomicBoolean hasWrappedValues;
 
-    DecoratedCache(Cache decorator, Cache view, boolean isLoad) {
+    /** The type of the method's results. It is set on the calling thread, before any lookup. */
+    private @Nullable ValueType type;
+
+    /** Whether hits are checked after the wrapper has converted them, and not by the view. */
+    private boolean checksHits;
+
+    DecoratedCache(Cache decorator, Cache view, boolean isLoad, AtomicBoolean hasWrappedValues) {
         this.decorator = decorator;
         this.nativeCache = decorator.getNativeCache();
         this.view = view;
         this.isLoad = isLoad;
+        this.hasWrappedValues = hasWrappedValues;
+    }
+
+    /** Returns the keys into which a wrapper converts this one. It finds them by a lookup that stops before the store. */
+    static List<Object> keysBehind(Cache decorator, Object key) {
+        List<Object> arrived = new ArrayList<>(1);
+        Cache recorder = new NoOpCache(decorator.getName()) {
+            @Override
+            public @Nullable ValueWrapper get(Object converted) {
+                arrived.add(converted);
+                return null;
+            }
+        };
+        try {
+            var _ = new DecoratedCache(decorator, recorder, false, new AtomicBoolean()).get(key);
+        } catch (RuntimeException e) {
+            LOG.debug("A decorator of the cache '{}' has failed to look up a key", decorator.getName(), e);
+        }
+        return arrived.isEmpty() ? List.of(key) : arrived;
     }
 
     /** Returns the view that must handle the calling thread's lookup or write of a native cache; null for a direct call. */
@@ -59,9 +85,27 @@ final class DecoratedCache implements Cache {
         return view;
     }
 
-    /** Returns whether the wrapper is known to store other objects than the results, so that a hit need not have the method's type. */
-    boolean changesValues() {
-        return CHANGES_VALUES.get(decorator.getClass()).get();
+    /** Sets the type of the method's results. Returns true if the wrapper is known to store other objects, which the view must then admit. */
+    boolean takeOverCheck(ValueType declared) {
+        type = declared;
+        checksHits = hasWrappedValues.get();
+        return checksHits;
+    }
+
+    private boolean fits(@Nullable Object value) {
+        return type == null || type.admits(value == null ? NullValue.INSTANCE : value, true);
+    }
+
+    private boolean accepts(@Nullable Object hit) {
+        return !checksHits || hit == null || fits(hit instanceof ValueWrapper wrapper ? wrapper.get() : hit);
+    }
+
+    /** Notices a wrapper that converts the value on its way to the cache. */
+    private <T extends @Nullable Object> T observed(T stored) {
+        if (!hasWrappedValues.get() && !fits(stored)) {
+            hasWrappedValues.set(true);
+        }
+        return stored;
     }
 
     private static <T extends @Nullable Object> T expecting(@Nullable Arrival arrival, Supplier<T> call) {
@@ -81,10 +125,6 @@ final class DecoratedCache implements Cache {
         });
     }
 
-    private Arrival arrival(Operation operation) {
-        return new Arrival(operation, null);
-    }
-
     @Override
     public String getName() {
         return decorator.getName();
@@ -97,7 +137,9 @@ final class DecoratedCache implements Cache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        return DecoratedCache.<@Nullable ValueWrapper>expecting(arrival(Operation.LOOKUP), () -> decorator.get(key));
+        ValueWrapper hit = DecoratedCache.<@Nullable ValueWrapper>expecting(
+                new Arrival(Operation.LOOKUP), () -> decorator.get(key));
+        return accepts(hit) ? hit : null;
     }
 
     @Override
@@ -107,7 +149,9 @@ final class DecoratedCache implements Cache {
 
     @Override
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
+        AtomicBoolean hasRun = new AtomicBoolean();
         Callable<T> method = () -> {
+            hasRun.set(true);
             Arrival outer = EXPECTED.get();
             EXPECTED.remove();
             try {
@@ -116,25 +160,35 @@ final class DecoratedCache implements Cache {
                 EXPECTED.set(outer);
             }
         };
-        return DecoratedCache.<@Nullable T>expecting(
-                arrival(Operation.LOOKUP_AND_LOAD), () -> decorator.get(key, method));
+        T value = DecoratedCache.<@Nullable T>expecting(
+                new Arrival(Operation.LOOKUP_AND_LOAD), () -> decorator.get(key, method));
+        return hasRun.get() || accepts(value) ? value : new NoOpCache(getName()).get(key, method);
     }
 
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
-        return DecoratedCache.<@Nullable CompletableFuture<?>>expecting(
-                arrival(Operation.LOOKUP), () -> decorator.retrieve(key));
+        CompletableFuture<?> found = DecoratedCache.<@Nullable CompletableFuture<?>>expecting(
+                new Arrival(Operation.LOOKUP), () -> decorator.retrieve(key));
+        return found == null || !checksHits
+                ? found
+                : found.<@Nullable Object>thenApply(hit -> accepts(hit) ? hit : null);
     }
 
     @Override
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        return expecting(
-                arrival(Operation.LOOKUP_AND_LOAD), () -> decorator.retrieve(key, () -> expecting(null, valueLoader)));
+        AtomicBoolean hasRun = new AtomicBoolean();
+        Supplier<CompletableFuture<T>> method = () -> {
+            hasRun.set(true);
+            return expecting(null, valueLoader);
+        };
+        CompletableFuture<T> found =
+                expecting(new Arrival(Operation.LOOKUP_AND_LOAD), () -> decorator.retrieve(key, method));
+        return checksHits ? found.thenCompose(value -> hasRun.get() || accepts(value) ? found : method.get()) : found;
     }
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        Arrival arrival = new Arrival(Operation.WRITE, value);
+        Arrival arrival = new Arrival(Operation.WRITE);
         Runnable put = () -> runExpecting(arrival, () -> decorator.put(key, value));
         if (isLoad && SpringCheck.HAS_TRANSACTIONS) {
             DeferredPuts.enclose(arrival, put);
@@ -145,32 +199,30 @@ final class DecoratedCache implements Cache {
 
     @Override
     public void evict(Object key) {
-        runExpecting(arrival(Operation.WRITE), () -> decorator.evict(key));
+        runExpecting(new Arrival(Operation.WRITE), () -> decorator.evict(key));
     }
 
     @Override
     public boolean evictIfPresent(Object key) {
-        return expecting(arrival(Operation.WRITE_BEFORE_METHOD), () -> decorator.evictIfPresent(key));
+        return expecting(new Arrival(Operation.WRITE_BEFORE_METHOD), () -> decorator.evictIfPresent(key));
     }
 
     @Override
     public void clear() {
-        runExpecting(arrival(Operation.WRITE), decorator::clear);
+        runExpecting(new Arrival(Operation.WRITE), decorator::clear);
     }
 
     @Override
     public boolean invalidate() {
-        return expecting(arrival(Operation.WRITE_BEFORE_METHOD), decorator::invalidate);
+        return expecting(new Arrival(Operation.WRITE_BEFORE_METHOD), decorator::invalidate);
     }
 
     /** Passes one operation to the view, whose own calls of the cache are direct ones. */
     final class Arrival implements Redirection.Target {
         private final Operation operation;
-        private final @Nullable Object sent;
 
-        private Arrival(Operation operation, @Nullable Object sent) {
+        private Arrival(Operation operation) {
             this.operation = operation;
-            this.sent = sent;
         }
 
         private boolean matches(Object arrivedAt, boolean isWrite) {
@@ -187,7 +239,7 @@ final class DecoratedCache implements Cache {
 
         @Override
         public @Nullable Object load(Object key, Callable<?> loader) {
-            return DecoratedCache.<@Nullable Object>expecting(null, () -> view.get(key, loader));
+            return DecoratedCache.<@Nullable Object>expecting(null, () -> view.get(key, () -> observed(loader.call())));
         }
 
         @Nullable
@@ -196,15 +248,13 @@ final class DecoratedCache implements Cache {
         }
 
         <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-            return expecting(null, () -> view.retrieve(key, loader));
+            return expecting(
+                    null, () -> view.retrieve(key, () -> loader.get().thenApply(DecoratedCache.this::observed)));
         }
 
         @Override
         public void store(Object key, @Nullable Object value) {
-            if (sent != null && value != null && value.getClass() != sent.getClass()) {
-                CHANGES_VALUES.get(decorator.getClass()).set(true);
-            }
-            runExpecting(null, () -> view.put(key, value instanceof NullValue ? null : value));
+            runExpecting(null, () -> view.put(key, observed(value) instanceof NullValue ? null : value));
         }
 
         /** The annotation decides when it takes effect, because a wrapper may implement one kind of eviction by the other. */

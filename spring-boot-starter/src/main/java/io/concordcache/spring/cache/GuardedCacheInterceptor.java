@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ import org.springframework.util.ObjectUtils;
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedCacheInterceptor.class);
+    private static final Pattern RESULT = Pattern.compile("#result\\b");
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
@@ -168,7 +170,7 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     }
 
     private static boolean needsResult(String expression) {
-        return expression.contains("#result");
+        return RESULT.matcher(expression).find();
     }
 
     /** The annotations of one call. */

@@ -97,12 +97,15 @@ final class InvocationCacheView implements Cache {
             Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
             SpringCache ours = target instanceof SpringCache plain ? plain : behind.apply(target);
             if (prediction != null) {
-                views.add(prediction.viewOf(ours == null ? target : ours, errors));
+                views.add(prediction.viewOf(target, ours, errors));
             } else if (ours == null) {
                 views.add(each);
             } else {
                 Cache view = new InvocationCacheView(ours, kind, errors, scope);
-                views.add(target instanceof SpringCache ? view : new DecoratedCache(target, view, kind == Kind.LOAD));
+                views.add(
+                        target instanceof SpringCache
+                                ? view
+                                : new DecoratedCache(target, view, kind == Kind.LOAD, ours.hasWrappedValues()));
             }
         }
         return views;
@@ -131,11 +134,10 @@ final class InvocationCacheView implements Cache {
             BiFunction<Method, Class<?>, Type> valueType) {
         for (Cache each : caches) {
             if (in(each) instanceof InvocationCacheView view) {
-                ValueType declared = view.cache.declare(
-                        context.getMethod(), context.getTarget().getClass(), valueType);
-                view.type = each instanceof DecoratedCache decorated && decorated.changesValues()
-                        ? SpringCache.ANY
-                        : declared;
+                view.expect(
+                        each,
+                        view.cache.declare(
+                                context.getMethod(), context.getTarget().getClass(), valueType));
             }
         }
     }
@@ -144,9 +146,15 @@ final class InvocationCacheView implements Cache {
     static void expect(Collection<? extends Cache> caches, ValueType type) {
         for (Cache each : caches) {
             if (in(each) instanceof InvocationCacheView view) {
-                view.type = type;
+                view.expect(each, type);
             }
         }
+    }
+
+    private void expect(Cache outermost, ValueType declared) {
+        type = outermost instanceof DecoratedCache decorated && decorated.takeOverCheck(declared)
+                ? SpringCache.ANY
+                : declared;
     }
 
     @Override

@@ -50,6 +50,7 @@ final class SpringCache extends JCacheCache {
     private final BooleanSupplier isTransactionAware;
     private final CacheTarget target;
     private final AtomicBoolean warnedOfRefresh = new AtomicBoolean();
+    private final AtomicBoolean hasWrappedValues = new AtomicBoolean();
 
     /** The cache of the last lookup, which {@link #needsRefreshes} describes. */
     private volatile @Nullable ConcordCache<?, ?> inspected;
@@ -84,6 +85,11 @@ final class SpringCache extends JCacheCache {
     /** Counts the calls that bypassed this cache: during an outage, or because the store was too full to create it. */
     LongAdder fallbacks() {
         return fallbacks;
+    }
+
+    /** Returns the flag that a {@link DecoratedCache} sets when it has stored an object of another type than the method's. */
+    AtomicBoolean hasWrappedValues() {
+        return hasWrappedValues;
     }
 
     /** Declares the type of what a method caches, once, and returns it. Does not block. */
@@ -165,7 +171,7 @@ final class SpringCache extends JCacheCache {
                 own == null
                         ? cache.<@Nullable Object>call(
                                 opened -> new AnnotationSupport(inspect(opened)).get(key, type, readTimeout))
-                        : own.value());
+                        : own.valueOf(type));
     }
 
     /** As {@link #find} after a miss, which it does not count again. */

@@ -40,7 +40,7 @@ final class SynchronizedLoad {
     Object run(@Nullable Duration readTimeout) {
         CacheTransaction transaction = request.transaction();
         CacheTransaction.Lookup own = transaction == null ? null : transaction.lookUp(opened, request.key());
-        Object stored = own == null ? getOrLoad(readTimeout) : own.value();
+        Object stored = own == null ? getOrLoad(readTimeout) : own.valueOf(type);
         if (loader.hasValue()) {
             return stored == null ? cache.toStored(loader.get()) : stored;
         }

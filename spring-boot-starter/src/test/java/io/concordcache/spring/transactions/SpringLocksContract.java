@@ -162,4 +162,39 @@ abstract class SpringLocksContract extends TransactionRulesContract {
 
         await().until(() -> read(key, "new").equals(read(key)));
     }
+
+    @Test
+    public void aParameterThatIsNamedLikeTheResultCostsNoOtherEntry() {
+        String bystander = cachedKey();
+        String key = cachedKey();
+        spring().evictResult(key);
+
+        assertIsReloaded(key, "evicted");
+        assertThat(read(bystander)).isEqualTo("old");
+    }
+
+    @Test
+    public void aPendingValueOfAnotherTypeIsAMiss() {
+        for (BiFunction<String, Integer, Integer> count :
+                List.<BiFunction<String, Integer, Integer>>of(spring()::count, spring()::countOnce)) {
+            String key = newKey();
+            methods.newTransaction(() -> {
+                methods.get(key, () -> "text");
+                assertThat(List.of(count.apply(key, 1), count.apply(key, 2))).containsOnly(1);
+
+                methods.put(key, "text", NOTHING);
+                assertThat(count.apply(key, 3)).isEqualTo(3);
+            });
+        }
+    }
+
+    @Test
+    public void theRollbackOfAnInnerTransactionRestoresNoEntryOfTheOuterOne() {
+        String key = cachedKey();
+        methods.transactionalEvict(newKey(), () -> {
+            assertThatThrownBy(() -> methods.evict(key, FAIL)).hasMessage("no mail server");
+            methods.newTransaction(methods::setRollbackOnly);
+        });
+        assertIsReloaded(key, "committed");
+    }
 }

@@ -295,4 +295,17 @@ public class SpringMethods implements AnnotatedMethods {
     public Object reload(String key, Object row) {
         return row;
     }
+
+    @CacheEvict(key = "#resultId")
+    public void evictResult(String resultId) {}
+
+    @Cacheable(key = "#p0")
+    public Integer count(String key, int row) {
+        return row;
+    }
+
+    @Cacheable(key = "#p0", sync = true)
+    public Integer countOnce(String key, int row) {
+        return row;
+    }
 }

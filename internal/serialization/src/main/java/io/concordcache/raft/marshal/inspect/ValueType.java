@@ -103,7 +103,11 @@ public final class ValueType {
             if (mayHaveParts
                     && visited.computeIfAbsent(next.type, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
                             .add(next.value)) {
-                addParts(next.value, next.type, open);
+                try {
+                    addParts(next.value, next.type, open);
+                } catch (TypeNotPresentException e) {
+                    return false;
+                }
             }
         }
         return true;
