@@ -273,8 +273,12 @@ class SpringUseTest {
         for (Object each : all) {
             cache.put("k", each);
             assertThat(cache.get("k")).isEqualTo(each);
-            cache.put(each, "v");
-            assertThat(cache.get(each)).isEqualTo("v");
+            if (each instanceof OidcIdToken || each instanceof DefaultOidcUser) {
+                assertThatThrownBy(() -> cache.put(each, "v")).hasMessageContaining("equals method of java.net.URL");
+            } else {
+                cache.put(each, "v");
+                assertThat(cache.get(each)).isEqualTo("v");
+            }
         }
     }
 

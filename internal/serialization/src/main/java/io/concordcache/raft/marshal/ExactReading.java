@@ -19,6 +19,9 @@ public final class ExactReading {
     /** The classes that the streams have described. It is a scoped value because a {@link StoredForm} does not know its stream. */
     private static final ScopedValue<Set<Class<?>>> DESCRIBED = ScopedValue.newInstance();
 
+    /** The beginning of the names of the classes that Concord writes in place of an object. */
+    private static final String OWN_FORMS = ExactReading.class.getPackageName() + ".Stored";
+
     private ExactReading() {}
 
     /** Runs a call of {@link Marshaller#unmarshal}. */
@@ -57,7 +60,7 @@ public final class ExactReading {
                 && !type.isArray()
                 && !JdkClassAllowList.isJdk(type)
                 && DESCRIBED.get().add(type)) {
-            boolean isOwn = type.getPackageName().equals(ExactReading.class.getPackageName());
+            boolean isOwn = type.getName().startsWith(OWN_FORMS);
             require(fieldsOf(stored).equals(fieldsOf(ObjectStreamClass.lookupAny(type))), type);
             boolean inheritsData = !type.isEnum()
                     && !LibraryClassAllowList.contains(type)
