@@ -273,7 +273,7 @@ class SpringUseTest {
         for (Object each : all) {
             cache.put("k", each);
             assertThat(cache.get("k")).isEqualTo(each);
-            if (each instanceof OidcIdToken || each instanceof DefaultOidcUser) {
+            if (each instanceof DefaultOidcUser) {
                 assertThatThrownBy(() -> cache.put(each, "v")).hasMessageContaining("equals method of java.net.URL");
             } else {
                 cache.put(each, "v");
