@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.jdbc.DriverConnections;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
@@ -404,8 +405,10 @@ class VerifyTest {
     private static Function<Session, ?> afterJdbc(String sql, Function<Session, ?> read) {
         return session -> {
             session.doWork(connection -> {
-                try (Statement statement =
-                        connection.getMetaData().getConnection().createStatement()) {
+                try (Statement statement = connection
+                        .unwrap(DriverConnections.Observed.class)
+                        .observedConnection()
+                        .createStatement()) {
                     statement.execute(sql);
                 }
             });

@@ -209,7 +209,7 @@ class RollbackTest {
         assertThat(kept.get("a")).isEqualTo(50);
         assertThatThrownBy(() -> destroyed.put("a", 1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> replaced.put("a", 1)).isInstanceOf(IllegalStateException.class);
-        assertClosesBecause(replaced, "replaced by a cache with other types");
+        assertClosesBecause(replaced, "replaced by a cache with other types, or of another application");
         assertThat(storeOf(client).rollbacks()).isOne();
     }
 

@@ -114,7 +114,7 @@ class WarmNearCacheTest {
                     .isLessThanOrEqualTo(2 + (System.nanoTime() - began) / 250_000_000);
             sent.remove(RENEWAL);
             sent.remove("AccessSample");
-            sent.remove("Caches"); // the periodic check for changed definitions
+            sent.keySet().removeAll(Set.of("Caches", "SomeCaches")); // the periodic check for changed definitions
             return sent;
         }
 

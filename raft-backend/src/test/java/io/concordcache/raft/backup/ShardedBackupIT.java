@@ -147,7 +147,8 @@ class ShardedBackupIT {
             assertThat(orders.definition().isPartitioned()).isFalse();
 
             assertThat(Backup.replace(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
-            assertThat(embedded.cache("orders")).isEqualTo(orders);
+            assertThat(embedded.cache("orders").id()).isEqualTo(orders.id());
+            assertThat(embedded.cache("orders").definition().isPartitioned()).isFalse();
             assertThat(embedded.getAll(orders.id(), KEYS, ReadLevel.LINEARIZABLE))
                     .doesNotContainNull();
         }
