@@ -216,9 +216,9 @@ public final class ServiceDecorators {
                     JdbcParameterBindings parameters =
                             arguments[1] instanceof JdbcParameterBindings bound ? bound : null;
                     Runnable after = listener.beforeStatement(context, statement, parameters);
-                    if (invocation.method().getDeclaringClass() == JdbcSelectExecutor.class) {
+                    boolean isSelect = invocation.method().getDeclaringClass() == JdbcSelectExecutor.class;
+                    if (isSelect) {
                         ConnectionObserver.beforeSelect(statement, context);
-                        AbsentTargets.repairAfter(context);
                     }
                     Object result = execute(invocation, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {
@@ -226,6 +226,9 @@ public final class ServiceDecorators {
                         listener.onCursorOpened(context, statement, parameters);
                     } else {
                         listener.onResult(context, statement, result);
+                        if (isSelect) {
+                            AbsentTargets.repairAfter(context);
+                        }
                     }
                     return result;
                 }

@@ -2,20 +2,21 @@ package io.concordcache.hibernate.compat.event;
 
 import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.FetchTiming;
+import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.internal.StandardEmbeddableInstantiator;
 import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.metamodel.mapping.EmbeddableMappingType;
-import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.EntityValuedModelPart;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
 import org.hibernate.proxy.LazyInitializer;
-import org.hibernate.sql.exec.spi.Callback;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.jspecify.annotations.Nullable;
 
@@ -30,25 +31,27 @@ public final class AbsentTargets {
         this.isAbsent = isAbsent;
     }
 
-    /** Repairs the entities that a statement loads into a stateless session, which has no load events. */
+    /** Repairs the entities that a statement has loaded into a stateless session, which has no load events. */
     public static void repairAfter(ExecutionContext execution) {
-        if (!(execution.getSession() instanceof EventSource)
-                && execution.getQueryOptions().getAppliedGraph() == null
-                && execution.getCallback() instanceof Callback callback
-                && !callback.hasAfterLoadActions()) {
-            callback.registerAfterLoadAction(AbsentTargets::repairStateless);
+        SharedSessionContractImplementor session = execution.getSession();
+        PersistenceContext loaded = session.getPersistenceContextInternal();
+        if (session instanceof EventSource
+                || !loaded.isLoadFinished()
+                || execution.getQueryOptions().getAppliedGraph() != null
+                || !(loaded.getEntityHoldersByKey() instanceof Map<?, EntityHolder> holders)) {
+            return;
+        }
+        AbsentTargets targets = new AbsentTargets(proxy -> !isInSession(proxy, session));
+        for (EntityHolder holder : holders.values()) {
+            EntityPersister persister = holder.getDescriptor();
+            if (holder.getEntity() instanceof Object entity
+                    && persister.getCacheAccessStrategy() != null
+                    && !FetchPlans.affect(session, persister)) {
+                targets.repair(persister, entity, null);
+            }
         }
     }
 
-    private static void repairStateless(
-            Object entity, EntityMappingType type, SharedSessionContractImplementor session) {
-        EntityPersister persister = type.getEntityPersister();
-        if (persister.getCacheAccessStrategy() != null && !FetchPlans.affect(session, persister)) {
-            new AbsentTargets(proxy -> !isInSession(proxy, session)).repair(persister, entity, null);
-        }
-    }
-
-    /** A proxy stays uninitialized while an enclosing statement loads its target. */
     private static boolean isInSession(LazyInitializer proxy, SharedSessionContractImplementor session) {
         EntityPersister target = session.getFactory().getMappingMetamodel().getEntityDescriptor(proxy.getEntityName());
         return session.getPersistenceContextInternal()
