@@ -2,6 +2,7 @@ package io.concordcache.transactions;
 
 import io.concordcache.spi.CacheAccess;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,11 +119,14 @@ final class CacheChanges {
         keepIfPutDirectly(id, removals.get(id));
         Value own = values.get(id);
         Object found = null;
+        PendingValue pending = null;
         if (own instanceof GuardedPut put) {
+            pending = put.value;
             found = put.value.toRead();
         } else if (own instanceof DeferredPut put) {
             found = put.object;
         } else if (own instanceof Loaded loaded) {
+            pending = loaded.value;
             found = loaded.ageMillis() < loaded.ttlMillis && loaded.isCurrent.getAsBoolean()
                     ? loaded.value.toRead()
                     : null;
@@ -136,7 +140,7 @@ final class CacheChanges {
         }
         return found == null && (own instanceof StoredPut || removalOf(id) == null)
                 ? null
-                : new CacheTransaction.Lookup(found);
+                : new CacheTransaction.Lookup(found, pending == null ? new HashSet<>() : pending.knownTypes);
     }
 
     /** Returns whether the transaction could see an entry. */

@@ -54,11 +54,20 @@ public final class CacheTransaction {
         ROLLED_BACK
     }
 
-    /** The transaction's own view of a key; the value is null for a miss. */
-    public record Lookup(@Nullable Object value) {
+    /**
+     * The transaction's own view of a key.
+     *
+     * @param value null for a miss
+     * @param knownTypes those that earlier lookups have found the value to have, so that a hit need not visit its parts
+     */
+    public record Lookup(@Nullable Object value, Set<ValueType> knownTypes) {
         /** Returns the value, or null if a method of this type cannot return it. */
         public @Nullable Object valueOf(ValueType type) {
-            return value != null && type.admits(value, true) ? value : null;
+            if (value == null || !(knownTypes.contains(type) || type.admits(value, true))) {
+                return null;
+            }
+            knownTypes.add(type);
+            return value;
         }
     }
 
@@ -161,7 +170,7 @@ public final class CacheTransaction {
                 : this.<@Nullable Lookup>locked(() -> {
                     CacheChanges changes = caches.get(cache);
                     if (bypassed.contains(cache.getName()) || isHidden(cache.getName(), key)) {
-                        return new Lookup(null);
+                        return new Lookup(null, Set.of());
                     }
                     return changes == null || hasEnded() ? null : changes.lookUp(key);
                 });

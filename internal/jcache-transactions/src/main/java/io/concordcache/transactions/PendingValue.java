@@ -1,9 +1,11 @@
 package io.concordcache.transactions;
 
+import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ final class PendingValue {
         CURRENT,
         NONE
     }
+
+    /** See {@link CacheTransaction.Lookup#knownTypes}. */
+    final Set<ValueType> knownTypes = ConcurrentHashMap.newKeySet();
 
     private final Object value;
     private final Origin origin;

@@ -61,7 +61,7 @@ class BackdatedLoadTest {
         CacheTransaction transaction =
                 new TransactionCoordinator(PersistenceContexts.UNKNOWN).begin(CacheTransaction.Mode.READ_WRITE);
         load(paused, transaction).store("v");
-        assertThat(transaction.lookUp(cache, "k")).isEqualTo(new CacheTransaction.Lookup("v"));
+        assertThat(transaction.lookUp(cache, "k").value()).isEqualTo("v");
         transaction.complete(true);
         expire();
 
