@@ -254,7 +254,11 @@ final class DecoratedCache implements Cache {
 
         @Override
         public void store(Object key, @Nullable Object value) {
-            runExpecting(null, () -> view.put(key, observed(value) instanceof NullValue ? null : value));
+            runExpecting(
+                    null,
+                    () -> view.put(
+                            key,
+                            DecoratedCache.this.<@Nullable Object>observed(value) instanceof NullValue ? null : value));
         }
 
         /** The annotation decides when it takes effect, because a wrapper may implement one kind of eviction by the other. */
