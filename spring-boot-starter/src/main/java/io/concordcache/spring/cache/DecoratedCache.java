@@ -101,10 +101,14 @@ final class DecoratedCache implements Cache {
     }
 
     /** Notices a wrapper that converts the value on its way to the cache. */
-    private <T extends @Nullable Object> T observed(T stored) {
+    private void observe(@Nullable Object stored) {
         if (!hasWrappedValues.get() && !fits(stored)) {
             hasWrappedValues.set(true);
         }
+    }
+
+    private <T extends @Nullable Object> T observed(T stored) {
+        observe(stored);
         return stored;
     }
 
@@ -254,11 +258,8 @@ final class DecoratedCache implements Cache {
 
         @Override
         public void store(Object key, @Nullable Object value) {
-            runExpecting(
-                    null,
-                    () -> view.put(
-                            key,
-                            DecoratedCache.this.<@Nullable Object>observed(value) instanceof NullValue ? null : value));
+            observe(value);
+            runExpecting(null, () -> view.put(key, value instanceof NullValue ? null : value));
         }
 
         /** The annotation decides when it takes effect, because a wrapper may implement one kind of eviction by the other. */
