@@ -30,7 +30,7 @@ final class AsyncTypes {
         if (type == CompletionStage.class) {
             return FutureType.COMPLETION_STAGE;
         }
-        if (!EventLoops.HAS_REACTOR) {
+        if (!EventLoops.HAS_REACTOR || isPlainJdkType(type)) {
             return null;
         }
         Optional<AsyncType> found = known.get(method);
@@ -39,6 +39,13 @@ final class AsyncTypes {
             known.put(method, found);
         }
         return found.orElse(null);
+    }
+
+    /** Spares most calls a lookup. A suspending function returns {@code Object}. */
+    private static boolean isPlainJdkType(Class<?> type) {
+        return type.getClassLoader() == null
+                && type != Object.class
+                && !type.getPackageName().equals("java.util.concurrent");
     }
 
     private static @Nullable AsyncType reactiveType(Method method) {

@@ -91,6 +91,12 @@ final class InvocationCacheView implements Cache {
             Function<Cache, @Nullable SpringCache> behind,
             @Nullable InvocationScope scope) {
         ChangePredictor prediction = scope == null ? null : scope.prediction();
+        if (prediction == null
+                && caches instanceof List<? extends Cache> list
+                && list.size() == 1
+                && list.getFirst() instanceof SpringCache only) {
+            return List.of(new InvocationCacheView(only, kind, errors, scope));
+        }
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.

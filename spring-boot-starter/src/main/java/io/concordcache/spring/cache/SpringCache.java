@@ -64,6 +64,11 @@ final class SpringCache extends JCacheCache {
     /** The value types that were declared, for each annotated method and class of its target. */
     private final Map<Method, Map<Class<?>, ValueType>> declaredFor = new ConcurrentHashMap<>();
 
+    private record Declaration(Method method, Class<?> targetClass, ValueType type) {}
+
+    /** Spares the hits of a cache's only method two lookups. */
+    private volatile @Nullable Declaration firstDeclaration;
+
     /** @param pools for steps that block, on behalf of callers that must not */
     SpringCache(
             ReopeningCache cache,
@@ -93,10 +98,18 @@ final class SpringCache extends JCacheCache {
     }
 
     /** Declares the type of what a method caches, once, and returns it. Does not block. */
+    @SuppressWarnings("ReferenceEquality") // an equal method takes the slower path
     ValueType declare(Method method, Class<?> targetClass, BiFunction<Method, Class<?>, Type> valueType) {
+        Declaration first = firstDeclaration;
+        if (first != null && first.method == method && first.targetClass == targetClass) {
+            return first.type;
+        }
         Map<Class<?>, ValueType> byClass = declaredFor.computeIfAbsent(method, _ -> new ConcurrentHashMap<>());
         ValueType known = byClass.get(targetClass);
         if (known != null) {
+            if (first == null) {
+                firstDeclaration = new Declaration(method, targetClass, known);
+            }
             return known;
         }
         Type type = valueType.apply(method, targetClass);
