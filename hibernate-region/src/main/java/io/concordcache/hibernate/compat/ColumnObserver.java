@@ -28,19 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class ColumnObserver {
     private ColumnObserver() {}
 
-    /** Tests the arguments of a call to an executor. */
-    static boolean isCacheable(Object @Nullable [] arguments) {
-        return arguments != null
-                && arguments.length > 2
-                && arguments[2] instanceof ExecutionContext execution
-                && Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
-                && execution
-                        .getSession()
-                        .getFactory()
-                        .getSessionFactoryOptions()
-                        .isQueryCacheEnabled();
-    }
-
     /** @param listeners returns null for a session factory with another cache */
     static JdbcSelectExecutor decorate(
             JdbcSelectExecutor executor, Function<SessionFactoryImplementor, @Nullable StatementListener> listeners) {

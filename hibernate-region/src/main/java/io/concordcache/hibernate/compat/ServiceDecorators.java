@@ -189,38 +189,43 @@ public final class ServiceDecorators {
     }
 
     private JdbcServices decorate(JdbcServices services) {
-        JdbcMutationExecutor mutations =
-                Proxies.of(JdbcMutationExecutor.class, services.getJdbcMutationExecutor(), this::aroundStatement);
+        JdbcMutationExecutor mutations = Proxies.of(
+                JdbcMutationExecutor.class,
+                services.getJdbcMutationExecutor(),
+                (_, arguments, invocation) -> aroundStatement(arguments, invocation, null));
         JdbcSelectExecutor standard = services.getJdbcSelectExecutor();
         JdbcSelectExecutor observing = ColumnObserver.decorate(standard, listeners);
         JdbcSelectExecutor selects = Proxies.of(
                 JdbcSelectExecutor.class,
                 standard,
-                (method, arguments, invocation) -> aroundStatement(
-                        method,
-                        arguments,
-                        ColumnObserver.isCacheable(arguments) ? invocation.on(observing) : invocation));
+                (_, arguments, invocation) -> aroundStatement(arguments, invocation, observing));
         return DecoratedJdbcServices.of(services, selects, mutations, procedures);
     }
 
+    /** @param observing executes the selects that use the query cache; null for a mutation */
     private @Nullable Object aroundStatement(
-            String method, Object @Nullable [] arguments, Proxies.Invocation invocation) throws Throwable {
+            Object @Nullable [] arguments, Proxies.Invocation invocation, @Nullable JdbcSelectExecutor observing)
+            throws Throwable {
         if (arguments != null && arguments[0] instanceof JdbcOperationQuery statement) {
-            for (Object argument : arguments) {
-                if (argument instanceof ExecutionContext context) {
+            for (int i = 0; i < arguments.length; i++) {
+                if (arguments[i] instanceof ExecutionContext original) {
                     StatementListener listener =
-                            listeners.apply(context.getSession().getFactory());
+                            listeners.apply(original.getSession().getFactory());
                     if (listener == null) {
                         break;
                     }
+                    Proxies.Invocation call = observing != null && ImpliedHints.apply(invocation, listener)
+                            ? invocation.on(observing)
+                            : invocation;
+                    ExecutionContext context = (ExecutionContext) arguments[i];
                     JdbcParameterBindings parameters =
                             arguments[1] instanceof JdbcParameterBindings bound ? bound : null;
                     Runnable after = listener.beforeStatement(context, statement, parameters);
-                    boolean isSelect = invocation.method().getDeclaringClass() == JdbcSelectExecutor.class;
+                    boolean isSelect = observing != null;
                     if (isSelect) {
                         ConnectionObserver.beforeSelect(statement, context);
                     }
-                    Object result = execute(invocation, listener, context.getSession(), after);
+                    Object result = execute(call, listener, context.getSession(), after);
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         ConnectionObserver.onCursorOpened(context.getSession());
                         listener.onCursorOpened(context, statement, parameters);

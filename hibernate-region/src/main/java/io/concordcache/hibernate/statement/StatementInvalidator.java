@@ -309,6 +309,12 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
+    public boolean admitsWithoutHint(
+            ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters) {
+        return false;
+    }
+
+    @Override
     public void onCacheableQuery(ExecutionContext execution, QueryInput input) {
         SessionReads.Query query =
                 TransactionSync.of(execution.getSession()).reads().query();

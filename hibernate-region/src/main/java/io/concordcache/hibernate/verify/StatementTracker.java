@@ -47,6 +47,12 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
+    public boolean admitsWithoutHint(
+            ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters) {
+        return next.admitsWithoutHint(execution, select, parameters);
+    }
+
+    @Override
     public void onCacheableQuery(ExecutionContext execution, QueryInput input) {
         next.onCacheableQuery(execution, input);
     }

@@ -12,7 +12,6 @@ import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.query.spi.Limit;
-import org.hibernate.query.sqm.internal.SqmJdbcExecutionContextAdapter;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.results.graph.FetchParent;
@@ -113,9 +112,8 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
         if (!(QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated)) {
             return null;
         }
-        SelectShape shape = execution instanceof SqmJdbcExecutionContextAdapter
-                ? generated.analysis.asQuery()
-                : generated.analysis.asLoader();
+        SelectShape shape =
+                CacheableExecution.isOfQuery(execution) ? generated.analysis.asQuery() : generated.analysis.asLoader();
         Limit limit = execution.getQueryOptions().getLimit();
         return limit == null
                         || limit.isEmpty()
@@ -133,7 +131,7 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
 
     /** Returns whether it loads entities or collections by their keys. */
     public static boolean isLoader(JdbcOperationQuery statement, ExecutionContext execution) {
-        return !(execution instanceof SqmJdbcExecutionContextAdapter) && isGenerated(statement);
+        return !CacheableExecution.isOfQuery(execution) && isGenerated(statement);
     }
 
     @Override

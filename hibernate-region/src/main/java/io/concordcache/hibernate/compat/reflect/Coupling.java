@@ -130,6 +130,8 @@ public enum Coupling {
             Need.QUERY_CACHE,
             "sql.exec.spi.JdbcSelect#getMaxRows/0",
             "sql.exec.spi.JdbcOperationQuerySelect#getMaxRows/0"),
+    QUERY_OF_EXECUTION(Need.QUERY_CACHE, "query.sqm.internal.SqmJdbcExecutionContextAdapter#sqmExecutionContext"),
+    COUNTED_QUERY(Need.QUERY_CACHE, "query.internal.DelegatingDomainQueryExecutionContext#delegate"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
     RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
     EVICT_QUERY_REGIONS(Need.QUERY_CACHE, "Cache#evictQueryRegions/0"),

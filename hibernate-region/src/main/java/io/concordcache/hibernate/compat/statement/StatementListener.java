@@ -23,6 +23,12 @@ public interface StatementListener {
     /** Precedes a procedure call that declares query spaces, which is described as a native statement. */
     Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call);
 
+    /**
+     * Returns whether a select without a hint uses the query cache. Precedes {@link #beforeStatement}, whose options then have the hint.
+     * It is not called if the query cache is off, or for a cursor.
+     */
+    boolean admitsWithoutHint(ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters);
+
     /** Precedes the lookup of a cacheable query, unless its input is unknown. */
     void onCacheableQuery(ExecutionContext execution, QueryInput input);
 
