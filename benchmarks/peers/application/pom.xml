@@ -11,7 +11,11 @@
   </parent>
 
   <artifactId>concord-benchmarks-application</artifactId>
-  <name>Concord benchmarks: a shop on Hibernate</name>
+  <name>Concord benchmarks: a shop and a helpdesk on Hibernate</name>
+
+  <properties>
+    <spring-data.version>4.2.1</spring-data.version>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -29,6 +33,16 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-jcache</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-jpa</artifactId>
+      <version>${spring-data.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

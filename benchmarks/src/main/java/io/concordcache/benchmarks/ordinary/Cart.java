@@ -8,15 +8,12 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import java.util.ArrayList;
 import java.util.List;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.OnDelete;
 import org.hibernate.annotations.OnDeleteAction;
 import org.jspecify.annotations.Nullable;
 
 /** What a customer buys now, or has saved for later. The database deletes its lines with it. */
 @Entity
-@Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CART_REGION)
 class Cart extends BaseEntity {
     static final String CURRENT = "current";
     static final String SAVED = "saved";
@@ -31,7 +28,6 @@ class Cart extends BaseEntity {
     @OneToMany(mappedBy = "cart", cascade = CascadeType.ALL)
     @OnDelete(action = OnDeleteAction.CASCADE)
     @OrderBy
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CART_REGION)
     List<CartLine> lines = new ArrayList<>();
 
     void add(Product product) {

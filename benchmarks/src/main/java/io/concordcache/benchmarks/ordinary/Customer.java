@@ -10,28 +10,22 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 
 /** The owner of addresses, carts and a wish list. */
 @Entity
-@Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CUSTOMER_REGION)
 class Customer extends BaseEntity {
     String name = "";
 
     @OneToMany(cascade = CascadeType.ALL, orphanRemoval = true)
     @JoinColumn(name = "customer_id")
     @OrderBy
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CUSTOMER_REGION)
     List<Address> addresses = new ArrayList<>();
 
     @OneToMany(mappedBy = "customer", cascade = CascadeType.ALL, orphanRemoval = true)
     @OrderBy("name")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CUSTOMER_REGION)
     List<Cart> carts = new ArrayList<>();
 
     @ManyToMany
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CUSTOMER_REGION)
     Set<Product> wishes = new HashSet<>();
 
     void addAddress(String street) {

@@ -9,23 +9,18 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 
 /** An article in the catalog. */
 @Entity
-@Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CATALOG_REGION)
 class Product extends BaseEntity {
     String name = "";
     BigDecimal price = BigDecimal.ZERO;
 
     @ManyToMany
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CATALOG_REGION)
     Set<Category> categories = new HashSet<>();
 
     @OneToMany(mappedBy = "product")
     @OrderBy("stars desc, id")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CATALOG_REGION)
     List<Review> reviews = new ArrayList<>();
 
     void addTo(Category category) {

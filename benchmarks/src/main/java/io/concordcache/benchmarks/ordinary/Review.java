@@ -3,15 +3,12 @@ package io.concordcache.benchmarks.ordinary;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.ManyToOne;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.OnDelete;
 import org.hibernate.annotations.OnDeleteAction;
 import org.jspecify.annotations.Nullable;
 
 /** A rating of a product. */
 @Entity
-@Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = Shop.CATALOG_REGION)
 class Review extends BaseEntity {
     int stars;
 

@@ -1,5 +1,6 @@
 package io.concordcache.benchmarks.ordinary;
 
+import io.concordcache.benchmarks.statements.Model;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,27 +17,15 @@ final class Shop {
     static final int PRODUCTS = 100;
     static final int CATEGORIES = 20;
 
-    static final String CATALOG_REGION = "catalog";
-    static final String CUSTOMER_REGION = "customers";
-    static final String CART_REGION = "carts";
-
-    static final List<Class<?>> ENTITIES = List.of(
-            Category.class,
-            Product.class,
-            Review.class,
-            Customer.class,
-            Address.class,
-            Cart.class,
-            CartLine.class,
-            AuditEntry.class);
-
     private final Session session;
     private final Request request;
+    private final Model.Caching caching;
     private final List<String> page = new ArrayList<>();
 
-    Shop(Session session, Request request) {
+    Shop(Session session, Request request, Model.Caching caching) {
         this.session = session;
         this.request = request;
+        this.caching = caching;
     }
 
     /** Returns the lines of the page, of which a write has none. */
@@ -84,8 +73,7 @@ final class Shop {
     }
 
     private void showCategory() {
-        session.createSelectionQuery("from Category order by name", Category.class)
-                .setCacheable(true)
+        caching.hint(session.createSelectionQuery("from Category order by name", Category.class))
                 .list()
                 .forEach(category -> page.add(category.name));
         byId(category().products).forEach(product -> page.add(product.toString()));

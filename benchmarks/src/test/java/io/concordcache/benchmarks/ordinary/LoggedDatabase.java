@@ -1,6 +1,8 @@
 package io.concordcache.benchmarks.ordinary;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.benchmarks.statements.CacheSetup;
+import io.concordcache.benchmarks.statements.ObservedDatabase;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import javax.sql.DataSource;
  * A MySQL or MariaDB database behind HikariCP. Its statements come from the server's general log, which also shows what the
  * driver sends for calls such as {@code getTransactionIsolation}.
  */
-final class LoggedDatabase implements ShopDatabase {
+final class LoggedDatabase implements ObservedDatabase {
     private static final Pattern STATEMENT =
             Pattern.compile("\\d (?:Query|Execute)\\t(?!commit|rollback|set autocommit)(.*)", Pattern.CASE_INSENSITIVE);
 

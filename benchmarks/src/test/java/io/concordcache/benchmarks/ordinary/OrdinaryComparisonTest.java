@@ -2,7 +2,8 @@ package io.concordcache.benchmarks.ordinary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import io.concordcache.benchmarks.statements.CacheSetup;
+import io.concordcache.benchmarks.statements.InMemoryDatabase;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class OrdinaryComparisonTest extends OrdinaryContract {
     @BeforeAll
-    void measure() throws IOException {
+    void measure() {
         comparison = OrdinaryComparison.measure(
                 InMemoryDatabase::new,
                 CacheSetup.NONE,

@@ -2,6 +2,9 @@ package io.concordcache.benchmarks.ordinary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.benchmarks.statements.CacheSetup;
+import io.concordcache.benchmarks.statements.Response;
+import io.concordcache.benchmarks.statements.Run;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

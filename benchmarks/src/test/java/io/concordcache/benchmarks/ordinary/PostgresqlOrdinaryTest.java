@@ -1,6 +1,9 @@
 package io.concordcache.benchmarks.ordinary;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.benchmarks.statements.CacheSetup;
+import io.concordcache.benchmarks.statements.ObservedDatabase;
+import io.concordcache.benchmarks.statements.StatementLog;
 import io.concordcache.hibernate.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @Tag("long")
 class PostgresqlOrdinaryTest extends OrdinaryContract {
-    private static final class PooledDatabase implements ShopDatabase {
+    private static final class PooledDatabase implements ObservedDatabase {
         private final HikariDataSource pool = new HikariDataSource();
         private final StatementLog log = new StatementLog();
 

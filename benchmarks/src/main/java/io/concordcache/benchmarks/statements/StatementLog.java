@@ -1,4 +1,4 @@
-package io.concordcache.benchmarks.ordinary;
+package io.concordcache.benchmarks.statements;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -9,15 +9,15 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /** Records what is executed through a data source. Unlike Hibernate's statistics, it sees a cache's own statements. Thread-safe. */
-final class StatementLog {
+public final class StatementLog {
     private final List<String> executed = new ArrayList<>();
 
-    DataSource observe(DataSource source) {
+    public DataSource observe(DataSource source) {
         return (DataSource) proxy(DataSource.class, source, "");
     }
 
     /** Returns the SQL that was executed since the last call. */
-    synchronized List<String> drain() {
+    public synchronized List<String> drain() {
         List<String> drained = List.copyOf(executed);
         executed.clear();
         return drained;

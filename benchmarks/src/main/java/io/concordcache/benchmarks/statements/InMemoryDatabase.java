@@ -1,4 +1,4 @@
-package io.concordcache.benchmarks.ordinary;
+package io.concordcache.benchmarks.statements;
 
 import java.util.List;
 import java.util.UUID;
@@ -6,7 +6,7 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /** An H2 database in this JVM. */
-final class InMemoryDatabase implements ShopDatabase {
+public final class InMemoryDatabase implements ObservedDatabase {
     private final JdbcConnectionPool pool =
             JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";QUERY_CACHE_SIZE=64", "", "");
     private final StatementLog log = new StatementLog();

@@ -1,4 +1,4 @@
-package io.concordcache.benchmarks.ordinary;
+package io.concordcache.benchmarks.statements;
 
 import java.util.List;
 import java.util.Locale;
@@ -11,30 +11,35 @@ import java.util.stream.Stream;
 /**
  * The responses of one cache at one share of writes.
  *
- * @param warm the pages that write nothing, on the warm cache before the mix; their statements do not count
- * @param check every page once more after the mix; its statements do not count
+ * @param warm the requests before the mix; their statements do not count
+ * @param check the requests after the mix; its statements do not count
  */
-record Run(List<Response> warm, List<Response> mix, List<Response> check) {
-    long statements() {
+public record Run(List<Response> warm, List<Response> mix, List<Response> check) {
+    public long statements() {
         return mix.stream().mapToLong(response -> response.statements().size()).sum();
     }
 
+    public double statementsPerRequest() {
+        return (double) statements() / mix.size();
+    }
+
     /** Returns how often each statement ran. */
-    Map<String, Long> statementCounts() {
+    public Map<String, Long> statementCounts() {
         return mix.stream()
                 .flatMap(response -> response.statements().stream())
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
     }
 
-    long selects() {
+    public long selects() {
         return mix.stream()
                 .flatMap(response -> response.statements().stream())
                 .filter(sql -> sql.toLowerCase(Locale.ROOT).startsWith("select"))
                 .count();
     }
 
-    List<Response> wrongAnswers(Run uncached) {
-        return Stream.concat(differing(mix, uncached.mix), differing(check, uncached.check))
+    public List<Response> wrongAnswers(Run uncached) {
+        return Stream.of(differing(warm, uncached.warm), differing(mix, uncached.mix), differing(check, uncached.check))
+                .flatMap(Function.identity())
                 .toList();
     }
 
