@@ -155,7 +155,7 @@ class ArchitectureTest {
             .whereLayer("transaction")
             .mayOnlyAccessLayers("compat", "sql", "config", "store")
             .whereLayer("region")
-            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "transaction")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "transaction")
             .whereLayer("access")
             .mayOnlyAccessLayers(
                     "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "read")

@@ -159,7 +159,14 @@ public final class DomainReader {
             if (reads.isFirstRoundTrip()) {
                 prefetchCollections(session, key);
             }
-            value = role.lookUp(session, key.bytes(), false);
+            // A check whether an instance is new says nothing about the role's loads.
+            value = role.counters().isNew(key.bytes()) && !isTransienceCheck(session, key)
+                    ? region.lookUpNew(
+                            key.bytes(),
+                            role.counters().directLookups(),
+                            TransactionSync.of(session).reads(),
+                            () -> role.lookUp(session, key.bytes(), false))
+                    : role.lookUp(session, key.bytes(), false);
         }
         reads.recordRemoteRead(!(value instanceof MissReason));
         return value;

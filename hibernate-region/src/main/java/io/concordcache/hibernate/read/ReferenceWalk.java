@@ -8,14 +8,16 @@ import io.concordcache.hibernate.database.UnconstrainedReferences;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RegionReader;
+import io.concordcache.hibernate.region.RemoteLookups;
+import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.value.Bytes;
-import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.store.metrics.MissReason;
 import java.io.Serializable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  * statements that the absent entries would cost, except those that a miss would run after its first. Used once, on the session's thread.
  */
 final class ReferenceWalk {
-    private static final int KEYS_PER_REQUEST = 1_024;
-
     private record Target(
             Reference reference,
             CachedRole role,
@@ -61,8 +59,6 @@ final class ReferenceWalk {
     }
 
     private record Visit(Bytes key, FetchTree fetches) {}
-
-    private record Chunk(List<Target> targets, @Nullable CompletableFuture<List<@Nullable Entry>> entries) {}
 
     private final SharedSessionContractImplementor session;
     private final KeyCodec keys;
@@ -480,35 +476,14 @@ final class ReferenceWalk {
     }
 
     private void prefetch() {
-        long began = System.nanoTime();
-        Map<BaseRegion, List<Target>> byRegion =
-                remote.stream().collect(Collectors.groupingBy(target -> target.role.region()));
+        List<Target> targets = List.copyOf(remote);
         remote.clear();
-        List<Chunk> chunks = new ArrayList<>();
-        byRegion.forEach((region, all) -> {
-            for (int from = 0; from < all.size(); from += KEYS_PER_REQUEST) {
-                List<Target> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_REQUEST));
-                chunks.add(new Chunk(
-                        some,
-                        region.reader().prefetch(some.stream().map(Target::key).toList())));
-            }
-        });
-        CompletableFuture<?>[] sent =
-                chunks.stream().map(Chunk::entries).filter(Objects::nonNull).toArray(CompletableFuture<?>[]::new);
-        if (sent.length > 0) {
-            byRegion.keySet().iterator().next().context().store().awaitInTime(sent);
-            byRegion.keySet().forEach(region -> region.recordWaitSince(began));
-        }
-        chunks.forEach(this::onPrefetched);
-    }
-
-    private void onPrefetched(Chunk chunk) {
-        CompletableFuture<List<@Nullable Entry>> request = chunk.entries;
-        List<@Nullable Entry> entries =
-                request != null && request.isDone() && !request.isCompletedExceptionally() ? request.join() : null;
-        for (int i = 0; i < chunk.targets.size(); i++) {
-            Target target = chunk.targets.get(i);
-            boolean mayExist = request == null || (entries != null && entries.get(i) != null);
+        BitSet found = BulkPrefetch.run(targets.stream()
+                .map(target -> new BulkPrefetch.Key(target.role, target.key, lookupsOf(target)))
+                .toList());
+        for (int i = 0; i < targets.size(); i++) {
+            Target target = targets.get(i);
+            boolean mayExist = found.get(i);
             if (mayExist && expand(target)) {
                 reads(target).record(target.key, RegionReads.Prefetch.ARRIVED);
             } else {
@@ -516,5 +491,11 @@ final class ReferenceWalk {
                 countAbsent(target);
             }
         }
+    }
+
+    /** What a cached value refers to is more often cached than what Hibernate asks for. */
+    private RemoteLookups lookupsOf(Target target) {
+        RoleCounters counters = target.role.counters();
+        return maxStatements > 1 && target.owner == null ? counters.directLookups() : counters.referencedLookups();
     }
 }

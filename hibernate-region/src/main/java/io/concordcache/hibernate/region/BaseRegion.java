@@ -10,6 +10,7 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.hibernate.store.UnlockIndex;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.ExtendedStatisticsSupport;
@@ -324,12 +326,40 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
             from.writer.forgetSent(key);
         }
         if (value == MissReason.ABSENT) {
-            from.limiter.onAbsent(key);
-            return from.writer.encoder().wasTooLarge(key) ? MissReason.TOO_LARGE : value;
+            return onAbsent(from, key);
         }
         return write != null && !(value instanceof MissReason) && write.contradicts(value)
                 ? MissReason.OUTDATED
                 : value;
+    }
+
+    /**
+     * Looks up a key that is {@linkplain RoleCounters#isNew new} to this client, or only prefetches it and reports a miss if waiting does not pay.
+     *
+     * @param awaited calls {@link #lookUp}
+     */
+    public final Object lookUpNew(Bytes key, RemoteLookups lookups, SessionReads session, Supplier<Object> awaited) {
+        Object value;
+        if (lookups.isWorthWaiting() || store().isSlow()) {
+            long began = System.nanoTime();
+            value = awaited.get();
+            if (value == MissReason.ABSENT || !(value instanceof MissReason)) {
+                lookups.record(value != MissReason.ABSENT, began);
+            }
+        } else {
+            lookups.measure(reader().prefetch(List.of(key)), found -> found.getFirst() != null);
+            writer().forgetSent(key);
+            value = onAbsent(opened(), key);
+        }
+        if (value == MissReason.ABSENT) {
+            session.timeStatement(lookups::recordStatement);
+        }
+        return value;
+    }
+
+    private static MissReason onAbsent(OpenCache from, Bytes key) {
+        from.limiter.onAbsent(key);
+        return from.writer.encoder().wasTooLarge(key) ? MissReason.TOO_LARGE : MissReason.ABSENT;
     }
 
     @Override

@@ -69,6 +69,12 @@ final class KeyHistory {
         return cachedIn == generation ? null : endings[cachedIn];
     }
 
+    /** Returns whether this node has seen the key cached. An unexplained clear may have been that of another role in the region. */
+    boolean mayBeCached(Bytes key) {
+        int cachedIn = cached.get(key);
+        return cachedIn == generation || (cachedIn != KeyMarks.NONE && endings[cachedIn] == MissReason.CLEARED);
+    }
+
     void onCountedAsAbsent(Bytes key) {
         missed.put(key, 1);
     }

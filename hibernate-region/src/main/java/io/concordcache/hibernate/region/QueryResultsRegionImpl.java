@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
     private final ValueTag tag;
     private final RoleCounters lookups;
+    private final QueryLookups remote = new QueryLookups();
     private final @Nullable HitSampler sampler;
 
     private final BiPredicate<SharedSessionContractImplementor, Object> isWorthServing;
@@ -148,7 +149,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         instanceof TimestampsRegionImpl timestamps) {
             timestamps.prefetch(query);
         }
-        Object result = lookUp(name, tag.get(), isLocal, version -> true);
+        Object result = isLocal || !lookups.isNew(name)
+                ? lookUp(name, tag.get(), isLocal, version -> true)
+                : lookUpNew(
+                        name,
+                        remote.ofResults(query),
+                        TransactionSync.of(session).reads(),
+                        () -> lookUp(name, tag.get(), false, version -> true));
         if (!(result instanceof MissReason)
                 && context().writeBackGuard() instanceof WriteBackGuard guard
                 && !guard.allowsResult(session, result)) {

@@ -26,6 +26,9 @@ public final class RoleCounters {
     private final Set<String> unknownInputs = ConcurrentHashMap.newKeySet();
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteHits = new LongAdder();
+    private final RemoteLookups direct = new RemoteLookups();
+    private final RemoteLookups referenced = new RemoteLookups();
+
     /** Returns null until the region is open. */
     private final Supplier<@Nullable RemovalSource> reader;
 
@@ -55,6 +58,21 @@ public final class RoleCounters {
 
     Bytes prefix() {
         return prefix;
+    }
+
+    /** Returns the remote lookups of the new keys that Hibernate has asked for. */
+    public RemoteLookups directLookups() {
+        return direct;
+    }
+
+    /** Returns the remote lookups of the new keys that a cached value refers to. */
+    public RemoteLookups referencedLookups() {
+        return referenced;
+    }
+
+    /** Returns false if this node has seen or stored an entry for the key, so that a lookup is always worth waiting for. */
+    public synchronized boolean isNew(Bytes key) {
+        return !history.mayBeCached(key);
     }
 
     /** Counts a hit, which is local if the session did not wait for the entry. */

@@ -6,9 +6,6 @@ import java.util.Map;
 
 /** What one transaction has learned from its remote reads of one region. Confined to the session's thread. */
 public final class RegionReads {
-    /** After this many consecutive remote misses, only one in as many reads goes to the store, until one hits. */
-    private static final int MISS_STREAK = 8;
-
     /** Bounds the memory of a long transaction. */
     static final int MAX_KEYS = 1 << 16;
 
@@ -23,7 +20,7 @@ public final class RegionReads {
     }
 
     private final Map<Bytes, Prefetch> prefetched = new HashMap<>();
-    private long misses;
+    private boolean wasLastReadAMiss;
     private long roundTrips;
     private boolean isVerified;
 
@@ -57,16 +54,16 @@ public final class RegionReads {
 
     /** Records the result of a single read that the near cache could not serve, whether or not it was sent. */
     public void recordRemoteRead(boolean isHit) {
-        misses = isHit ? 0 : misses + 1;
+        wasLastReadAMiss = !isHit;
     }
 
     public boolean wasLastReadAMiss() {
-        return misses > 0;
+        return wasLastReadAMiss;
     }
 
-    /** Returns whether a single read is worth its round trip. */
+    /** Returns false if a prefetch has settled that the key is a miss. */
     public boolean isWorthAsking(Bytes key) {
-        return prefetched.get(key) != Prefetch.SKIP && (misses < MISS_STREAK || misses % MISS_STREAK == 0);
+        return prefetched.get(key) != Prefetch.SKIP;
     }
 
     /** Returns true once: the transaction then verifies the region's record of sent loads. */

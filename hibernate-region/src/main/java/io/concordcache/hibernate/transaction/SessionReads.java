@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.LoadEvent;
@@ -42,6 +43,8 @@ public final class SessionReads {
         private int loads;
         private final long timestamp;
         private @Nullable Runnable onEnd;
+        private @Nullable LongConsumer timer;
+        private long timedSinceNanos;
         private @Nullable Runnable onSuccess;
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
@@ -170,6 +173,11 @@ public final class SessionReads {
             hasUsedConnection = true;
         }
 
+        private void startTimer(LongConsumer duration) {
+            timer = duration;
+            timedSinceNanos = System.nanoTime();
+        }
+
         public void setOnSuccess(Runnable action) {
             onSuccess = action;
         }
@@ -217,6 +225,9 @@ public final class SessionReads {
     /** The action of the statement that has just ended. */
     private @Nullable Runnable ifSucceeded;
 
+    /** Receives the duration of the next statement, which follows a remote miss. */
+    private @Nullable LongConsumer nextTimer;
+
     private @Nullable Query query;
     private @Nullable Query cursor;
     private @Nullable MultiLoad multiLoad;
@@ -256,6 +267,7 @@ public final class SessionReads {
     void reset() {
         sendLoads();
         regions = null;
+        nextTimer = null;
         persisted = null;
         deferredLoads = null;
         cursor = null;
@@ -339,8 +351,15 @@ public final class SessionReads {
         Query outer = query;
         Query started = new Query(statement, timestamp, parameters, limit);
         query = started;
+        if (nextTimer != null) {
+            started.startTimer(nextTimer);
+            nextTimer = null;
+        }
         return () -> {
             query = outer;
+            if (started.timer != null && started.hasUsedConnection) {
+                started.timer.accept(System.nanoTime() - started.timedSinceNanos);
+            }
             ifSucceeded = started.onSuccess;
             hasQueriedDatabase = started.hasUsedConnection;
             collectionCosts = null;
@@ -350,6 +369,15 @@ public final class SessionReads {
             }
             sendLoads();
         };
+    }
+
+    /** Reports the nanoseconds of the statement that a miss causes: the running one if it has not reached the database yet, and otherwise the next. */
+    public void timeStatement(LongConsumer duration) {
+        if (query != null && !query.hasUsedConnection) {
+            query.startTimer(duration);
+        } else {
+            nextTimer = duration;
+        }
     }
 
     /** Returns what must run after the load. */

@@ -110,7 +110,7 @@ enum Page {
         return session.find(Shelf.class, id);
     }
 
-    private static int findMultiple(Session session, Class<?> type, List<?> ids) {
+    static int findMultiple(Session session, Class<?> type, List<?> ids) {
         return (int) session.byMultipleIds(type).with(CacheMode.NORMAL).multiLoad(ids).stream()
                 .filter(Objects::nonNull)
                 .count();

@@ -22,9 +22,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Hibernate;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cache.spi.CacheImplementor;
 import org.hibernate.cache.spi.RegionFactory;
@@ -299,17 +302,85 @@ class RoundTripsTest {
         });
     }
 
-    @Test
-    void aTransactionThatKeepsMissingAsksLessOftenButTheNextOneHits() {
-        eventually(() -> client.inSession(session -> {
-            cacheOnTheMember(Page.FIND_MULTIPLE, 100);
-            session.beginTransaction();
-            Cost misses = cost(client, () -> Library.ids(100).forEach(id -> session.find(Book.class, -id)));
-            session.getTransaction().commit();
+    /** Reads that differ in their key, which is between 100 and 199. */
+    enum Lookup {
+        ENTITY((session, id) -> session.find(Book.class, id)),
+        BATCH((session, id) -> Page.findMultiple(session, Book.class, List.of(id, id + 900))),
+        COLLECTION((session, id) ->
+                Hibernate.initialize(session.createSelectionQuery("from Book where id = " + id, Book.class)
+                        .getSingleResult()
+                        .languages)),
+        QUERY((session, id) -> session.createSelectionQuery("select title from Book where id = :id", String.class)
+                .setParameter("id", id)
+                .setCacheable(true)
+                .list());
 
-            assertAtMost("absent rows", misses, 100, 20);
-            assertAtMost("a single find", cost(client, () -> session.find(Book.class, 100L)), 0, 1);
-        }));
+        private final BiConsumer<Session, Long> read;
+
+        Lookup(BiConsumer<Session, Long> read) {
+            this.read = read;
+        }
+    }
+
+    private Cost cost(SessionFactory factory, Lookup lookup, long id) {
+        return cost(factory, () -> factory.inTransaction(session -> lookup.read.accept(session, id)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClientStopsWaitingForMissesAndWaitsAgainOnceItHasPassedUpAHit(Lookup lookup) {
+        long whenWarm = lookup == Lookup.COLLECTION ? 1 : 0;
+        eventually(() -> {
+            try (ClientStore own = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+                    SessionFactory cold = open(Map.of("store", own))) {
+                cold.getCache().evictAllRegions();
+                assertThat(cost(cold, lookup, 100).waits).isPositive();
+                LongStream.range(101, 150).forEach(id -> cost(cold, lookup, id));
+
+                assertThat(cost(cold, lookup, 150).waits).as("a miss").isZero();
+                assertThat(cost(cold, lookup, 150).statements)
+                        .as("its own load")
+                        .isEqualTo(whenWarm);
+
+                LongStream.range(151, 154).forEach(id -> cost(member, lookup, id));
+                cost(cold, lookup, 151);
+                assertThat(cost(cold, lookup, 152).statements)
+                        .as("the member's load")
+                        .isEqualTo(whenWarm);
+            }
+        });
+    }
+
+    @Test
+    void aClientAlwaysWaitsForAnEntryThatItHasSeen() {
+        eventually(() -> {
+            client.getCache().evictAllRegions();
+            LongStream.range(100, 150).forEach(id -> cost(client, Lookup.ENTITY, id));
+            cost(member, () -> member.inTransaction(session -> session.find(Book.class, 100L).title += "s"));
+            eventually(() ->
+                    assertThat(member.getCache().contains(Book.class, 100L)).isTrue());
+
+            assertThat(cost(client, Lookup.ENTITY, 100).statements).isZero();
+        });
+    }
+
+    @Test
+    void aClientWithoutANearCacheStillAsksForSomeKeys() {
+        eventually(() -> {
+            withoutNearCache.getCache().evictAllRegions();
+            read(member, Page.FIND_MULTIPLE, 100);
+            assertThat(findEach(withoutNearCache, -1).waits).as("absent rows").isBetween(1L, 50L);
+            assertThat(findEach(withoutNearCache, 1).statements)
+                    .as("cached rows")
+                    .isLessThan(20);
+        });
+    }
+
+    private Cost findEach(SessionFactory factory, int sign) {
+        return cost(
+                factory,
+                () -> factory.inTransaction(
+                        session -> Library.ids(100).forEach(id -> session.find(Book.class, sign * id))));
     }
 
     @Test
