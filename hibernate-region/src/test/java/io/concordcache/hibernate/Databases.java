@@ -12,6 +12,9 @@ import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
 /** Opens session factories on one in-memory database. */
 public final class Databases {
+    /** The setting that names a resource whose XML overrides the annotations. */
+    public static final String MAPPING_FILE = "test.mapping-file";
+
     private static final Class<?>[] ALL = {Item.class, VersionedItem.class, LooseItem.class, Order.class, Fact.class};
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
@@ -73,9 +76,10 @@ public final class Databases {
             registry.applySetting(VerifiedHits.SETTING, "off"); // the default samples by time, so counts would vary
         }
         settings.forEach(registry::applySetting);
-        return new MetadataSources(registry.build())
-                .addAnnotatedClasses(entities)
-                .buildMetadata()
-                .buildSessionFactory();
+        MetadataSources sources = new MetadataSources(registry.build()).addAnnotatedClasses(entities);
+        if (settings.get(MAPPING_FILE) instanceof String resource) {
+            sources.addResource(resource);
+        }
+        return sources.buildMetadata().buildSessionFactory();
     }
 }

@@ -38,13 +38,25 @@ sealed interface Event {
         /** Begins the next transaction with the same entities. */
         COMMIT_AND_CONTINUE,
         COMMIT,
-        ROLLBACK
+        ROLLBACK,
+        KEYED_WRITE
     }
 
-    /** @param step null unless the action loads, reads or writes */
-    record Call(int session, Action action, Step step) implements Event {
+    /**
+     * @param step null unless the action loads, reads or writes
+     * @param keyed null except for its action
+     */
+    record Call(int session, Action action, Step step, KeyedWrite keyed) implements Event {
         Call(int session, Action action) {
             this(session, action, null);
+        }
+
+        Call(int session, Action action, Step step) {
+            this(session, action, step, null);
+        }
+
+        Call(int session, KeyedWrite keyed) {
+            this(session, Action.KEYED_WRITE, null, keyed);
         }
 
         @Override
@@ -54,7 +66,7 @@ sealed interface Event {
 
         @Override
         public String toString() {
-            return "S" + session + " " + action + (step == null ? "" : " " + step);
+            return "S" + session + " " + (keyed == null ? action : keyed) + (step == null ? "" : " " + step);
         }
     }
 
@@ -72,6 +84,47 @@ sealed interface Event {
         @Override
         public String toString() {
             return "node " + node + " commits " + steps + (isStateless ? ", stateless" : "");
+        }
+    }
+
+    /** The same for {@link KeyedEntities}. */
+    record Commit(int node, boolean isStateless, List<KeyedWrite> writes) implements Event {
+        @Override
+        public void applyTo(ScheduleRunner runner) {
+            runner.open(new Open(Write.SESSION, node, isStateless));
+            writes.forEach(write -> runner.call(new Call(Write.SESSION, write)));
+            runner.call(new Call(Write.SESSION, Action.COMMIT));
+        }
+
+        @Override
+        public String toString() {
+            return "node " + node + " commits " + writes + (isStateless ? ", stateless" : "");
+        }
+    }
+
+    /** Sets the queries that each later read of everything runs. */
+    record Watch(List<KeyedQuery> queries) implements Event {
+        @Override
+        public void applyTo(ScheduleRunner runner) {
+            runner.watch(queries);
+        }
+
+        @Override
+        public String toString() {
+            return "readers run " + queries.size() + " queries";
+        }
+    }
+
+    /** Cuts a node off from the store, or reconnects it. */
+    record Outage(int node, boolean begins) implements Event {
+        @Override
+        public void applyTo(ScheduleRunner runner) {
+            runner.setOutage(node, begins);
+        }
+
+        @Override
+        public String toString() {
+            return "node " + node + (begins ? " loses" : " has") + " the store";
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.h2.engine.Constants;
 import org.hibernate.Session;
@@ -59,6 +60,7 @@ final class InterleavedNodes implements AutoCloseable {
     private final OrphanCheck orphans;
     private final TableDump tables;
     private final List<Step> reads = new ArrayList<>();
+    private List<KeyedQuery> queries = List.of();
 
     /** @param url of an empty database */
     InterleavedNodes(Deployment deployment, String url, InterleavedModel model, Mode mode) {
@@ -75,20 +77,7 @@ final class InterleavedNodes implements AutoCloseable {
             InterleavedModel model,
             Mode mode,
             Map<String, ?> more) {
-        this.mode = mode;
-        this.connections = connections;
-        entities = model.entities().toArray(Class<?>[]::new);
-        settings.putAll(mode.settings);
-        settings.putAll(more);
-        settings.put("hibernate.connection.url", connections.url());
-        settings.put("hibernate.connection.provider_class", connections);
-        // As in Model. Derby rejects one foreign key, because two paths with different delete rules lead to its table.
-        settings.put("hibernate.hbm2ddl.halt_on_error", String.valueOf(connections.isMysqlFamily()));
-        nodes = deployment.open(settings, entities);
-        settings.put("hibernate.hbm2ddl.auto", "none");
-        reference = openWith(Comparison.NO_CACHE);
-        orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
-        tables = reference.fromSession(session -> session.doReturningWork(TableDump::new));
+        this(deployment, connections, model.entities().toArray(Class<?>[]::new), mode, _ -> more);
         for (Class<?> type : entities) {
             IntStream.range(0, Step.IDS).forEach(id -> addRead(Operation.FIND, type, id, 0));
             if (type.isAnnotationPresent(NaturalIdCache.class)) {
@@ -98,6 +87,47 @@ final class InterleavedNodes implements AutoCloseable {
         if (mode != Mode.PLAIN && mode != Mode.BATCHES) {
             model.entities().forEach(type -> addRead(Operation.QUERY_ENTITIES, type, 0, 1));
         }
+    }
+
+    /** Maps {@link KeyedEntities}, with more settings for each node. */
+    InterleavedNodes(Deployment deployment, String url, Mode mode, IntFunction<Map<String, ?>> more) {
+        this(deployment, new PausingConnections(url, mode.isolation), KeyedEntities.all(), mode, more);
+    }
+
+    private InterleavedNodes(
+            Deployment deployment,
+            PausingConnections connections,
+            Class<?>[] entities,
+            Mode mode,
+            IntFunction<Map<String, ?>> more) {
+        this.mode = mode;
+        this.connections = connections;
+        this.entities = entities;
+        settings.putAll(mode.settings);
+        settings.put("hibernate.connection.url", connections.url());
+        settings.put("hibernate.connection.provider_class", connections);
+        // As in Model. Derby rejects one foreign key, because two paths with different delete rules lead to its table.
+        settings.put("hibernate.hbm2ddl.halt_on_error", String.valueOf(connections.isMysqlFamily()));
+        nodes = deployment.open(node -> with(more.apply(node)), entities);
+        settings.putAll(more.apply(0));
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        reference = openWith(Comparison.NO_CACHE);
+        orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
+        tables = reference.fromSession(session -> session.doReturningWork(TableDump::new));
+    }
+
+    private Map<String, Object> with(Map<String, ?> more) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.putAll(more);
+        return all;
+    }
+
+    void watch(List<KeyedQuery> watched) {
+        queries = watched;
+    }
+
+    boolean isWatching() {
+        return !queries.isEmpty();
     }
 
     private void addRead(Operation operation, Class<?> type, int id, int value) {
@@ -114,9 +144,7 @@ final class InterleavedNodes implements AutoCloseable {
 
     /** Opens a session factory with another cache on the same tables. */
     SessionFactory openWith(Map<String, ?> cache) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(cache);
-        return new Databases().open(all, entities);
+        return new Databases().open(with(cache), entities);
     }
 
     PausingConnections connections() {
@@ -128,6 +156,7 @@ final class InterleavedNodes implements AutoCloseable {
     }
 
     void truncate() {
+        queries = List.of();
         reference.getSchemaManager().truncateMappedObjects();
         connections.suspendPurge();
         nodes.forEach(node -> node.getCache().evictAllRegions());
@@ -156,21 +185,21 @@ final class InterleavedNodes implements AutoCloseable {
         return reference.fromSession(session -> session.doReturningWork(tables::read));
     }
 
-    Map<Step, String> readUncached() {
+    Map<Object, String> readUncached() {
         return read(reference);
     }
 
     /** Reads in the transaction of another session. */
-    Map<Step, String> readUncached(Connection connection) {
+    Map<Object, String> readUncached(Connection connection) {
         try (Session session = reference.withOptions().connection(connection).openSession()) {
             return read(session);
         }
     }
 
-    Map<Step, String> read(SessionFactory factory) {
+    Map<Object, String> read(SessionFactory factory) {
         try (Session session = factory.openSession()) {
             session.beginTransaction();
-            Map<Step, String> answers = read(session);
+            Map<Object, String> answers = read(session);
             if (session.getTransaction().getRollbackOnly()) {
                 session.getTransaction().rollback();
             } else {
@@ -181,9 +210,9 @@ final class InterleavedNodes implements AutoCloseable {
     }
 
     /** Prints each row with its associations. */
-    Map<Step, String> read(SharedSessionContract session) {
+    Map<Object, String> read(SharedSessionContract session) {
         ScriptRunner runner = new ScriptRunner(session.getFactory(), session);
-        Map<Step, String> answers = new LinkedHashMap<>();
+        Map<Object, String> answers = new LinkedHashMap<>();
         for (Step step : reads) {
             try {
                 answers.put(step, Attributes.print(runner.apply(step), session instanceof Session ? 1 : 0));
@@ -193,6 +222,13 @@ final class InterleavedNodes implements AutoCloseable {
                 throw new IllegalArgumentException(e);
             }
             runner.clear();
+        }
+        boolean hasAssignees = isWatching() && KeyedEntities.hasAssignees(session.getFactory());
+        for (KeyedQuery query : queries) {
+            if (hasAssignees || !query.needsAssignees()) {
+                answers.put(query, query.print(session));
+                runner.clear();
+            }
         }
         return answers;
     }

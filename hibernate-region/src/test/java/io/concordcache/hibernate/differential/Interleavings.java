@@ -59,11 +59,24 @@ final class Interleavings {
     }
 
     static Random random(InterleavedModel model, long seed) {
-        return new Random(new SplittableRandom(seed).nextLong() ^ model.name().hashCode());
+        return random(model.name(), seed);
+    }
+
+    private static Random random(String model, long seed) {
+        return new Random(new SplittableRandom(seed).nextLong() ^ model.hashCode());
     }
 
     static Optional<String> search(
             InterleavedModel model,
+            long firstSeed,
+            long rounds,
+            Function<Random, List<Event>> generator,
+            Function<List<Event>, Optional<Finding>> check) {
+        return search(model.name(), firstSeed, rounds, generator, check);
+    }
+
+    static Optional<String> search(
+            String model,
             long firstSeed,
             long rounds,
             Function<Random, List<Event>> generator,

@@ -1,9 +1,16 @@
 package io.concordcache.hibernate.differential;
 
+import io.concordcache.hibernate.OutageStore;
+import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.differential.Event.Action;
 import io.concordcache.hibernate.differential.PausingConnections.Point;
 import io.concordcache.hibernate.differential.Step.Operation;
+import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreException;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +25,8 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
+import org.hibernate.cache.CacheException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.transaction.spi.TransactionStatus;
 
 /** Runs one schedule up to its first wrong answer, or records all of its answers. Only one thread runs at a time. */
@@ -37,12 +46,14 @@ final class ScheduleRunner {
     private final Map<Integer, OpenSession> sessions = new HashMap<>();
 
     /** What a reader must see; null after a commit. */
-    private Map<Step, String> committed;
+    private Map<Object, String> committed;
 
     private String difference;
     private boolean hasEnded;
+    private boolean hadOutage;
 
-    private record OpenSession(SharedSessionContract session, ScriptRunner steps, List<Event.Defer> deferred) {}
+    private record OpenSession(
+            SharedSessionContract session, ScriptRunner steps, KeyedWriter keyed, List<Event.Defer> deferred) {}
 
     record Finding(List<Event> events, String difference) {
         @Override
@@ -82,6 +93,10 @@ final class ScheduleRunner {
             }
         } finally {
             List.copyOf(sessions.keySet()).forEach(this::close);
+            if (hadOutage) {
+                setOutage(0, false);
+                setOutage(1, false);
+            }
         }
         List<Event> applied = events.subList(0, count);
         return Optional.ofNullable(difference).map(found -> new Finding(applied, found));
@@ -99,7 +114,10 @@ final class ScheduleRunner {
         SessionFactory factory = factories.apply(event.node());
         SharedSessionContract session = event.isStateless() ? factory.openStatelessSession() : factory.openSession();
         session.beginTransaction();
-        sessions.put(event.session(), new OpenSession(session, new ScriptRunner(factory, session), new ArrayList<>()));
+        sessions.put(
+                event.session(),
+                new OpenSession(
+                        session, new ScriptRunner(factory, session), new KeyedWriter(session), new ArrayList<>()));
     }
 
     private void close(int number) {
@@ -143,7 +161,11 @@ final class ScheduleRunner {
                                     ? " as " + e.getClass().getSimpleName()
                                     : ""));
             boolean isCompared = cause instanceof SQLException && WITHOUT_HITS.contains(call.action());
-            if (!isCompared && isThrownByConcord(cause)) {
+            boolean isRefused = hadOutage
+                    && (cause instanceof StoreException
+                            || cause instanceof CacheException
+                            || cause instanceof SQLTransactionRollbackException);
+            if (!isCompared && !isRefused && isThrownByConcord(cause)) {
                 report(call + " throws " + cause + " at "
                         + Stream.of(cause.getStackTrace()).limit(5).toList());
             }
@@ -199,6 +221,7 @@ final class ScheduleRunner {
             }
             case COMMIT -> open.session.getTransaction().commit();
             case ROLLBACK -> open.session.getTransaction().rollback();
+            case KEYED_WRITE -> open.keyed.apply(call.keyed());
         }
     }
 
@@ -263,9 +286,21 @@ final class ScheduleRunner {
 
     /** Snapshots need a transcript. A stateless session may have a batch that it has not sent. */
     private void readInTransaction(SharedSessionContract session, String reader) {
-        Map<Step, String> actual = nodes.read(session);
+        Map<Object, String> actual = nodes.read(session);
         if (transcript != null) {
             actual.forEach((step, answer) -> note(reader + ", " + step, answer));
+        } else if (nodes.isWatching() && session instanceof Session) {
+            // Unlike doWork, this leaves the session as it is. The reads above have fixed the snapshot, if there is
+            // one.
+            Connection connection =
+                    DriverConnections.of(ConnectionObserver.connectionOf((SharedSessionContractImplementor) session));
+            try {
+                if (!nodes.hasOrphans(connection)) {
+                    compare(reader, nodes.readUncached(connection), actual);
+                }
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
         } else if (nodes.isReadCommitted()
                 && session instanceof Session
                 && !session.doReturningWork(nodes::hasOrphans)) {
@@ -273,7 +308,7 @@ final class ScheduleRunner {
         }
     }
 
-    /** The second pass waits for the entries that the first has loaded, and checks them. */
+    /** The second pass waits for the entries that the first has loaded, and checks them. On a single node, watched queries need no such pass. */
     void readAll(int node) {
         if (transcript != null) {
             nodes.read(factories.apply(node)).forEach((step, answer) -> note("node " + node + ", " + step, answer));
@@ -282,7 +317,8 @@ final class ScheduleRunner {
         if (committed == null) {
             committed = nodes.readUncached();
         }
-        for (int pass = 1; pass <= 2; pass++) {
+        int passes = nodes.isWatching() && !store(node).isClustered() ? 1 : 2;
+        for (int pass = 1; pass <= passes; pass++) {
             compare("pass " + pass + " of node " + node, committed, nodes.read(factories.apply(node)));
         }
     }
@@ -293,15 +329,34 @@ final class ScheduleRunner {
         readAll(node);
     }
 
+    void watch(List<KeyedQuery> queries) {
+        nodes.watch(queries);
+        committed = null;
+    }
+
+    private CacheStore store(int node) {
+        return (CacheStore) factories.apply(node).getProperties().get("hibernate.cache.concord.store");
+    }
+
+    void setOutage(int node, boolean begins) {
+        OutageStore store = (OutageStore) store(node);
+        if (begins) {
+            hadOutage = true;
+            store.startOutage();
+        } else if (store.outage() != null) {
+            store.endOutage();
+        }
+    }
+
     void evictAll(int node) {
         factories.apply(node).getCache().evictAllRegions();
     }
 
-    private void compare(String reader, Map<Step, String> expected, Map<Step, String> actual) {
-        expected.forEach((step, answer) -> {
-            if (!answer.equals(actual.get(step))) {
-                report(reader + ", " + step + "\n  without a cache: " + answer + "\n  with the cache:  "
-                        + actual.get(step));
+    private void compare(String reader, Map<Object, String> expected, Map<Object, String> actual) {
+        actual.forEach((step, answer) -> {
+            if (!answer.equals(expected.get(step))) {
+                report(reader + ", " + step + "\n  without a cache: " + expected.get(step) + "\n  with the cache:  "
+                        + answer);
             }
         });
     }

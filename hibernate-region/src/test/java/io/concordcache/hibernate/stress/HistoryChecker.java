@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +51,7 @@ final class HistoryChecker {
         try (Stream<Observation> all = notes.get()) {
             all.forEach(verdict::collectWrites);
         }
-        for (long row = 0; row < rows; row++) {
+        for (long row = 0; row < rows + KeyWorker.CARDS; row++) {
             verdict.states.put(row, verdict.history(row));
         }
         long newest = Long.MIN_VALUE;
@@ -182,7 +183,8 @@ final class HistoryChecker {
     /** Checks that all rows had the observed contents at one moment. */
     private void checkAll(Observation each) {
         Map<Long, List<State>> seen = new TreeMap<>();
-        states.keySet()
+        LongStream.range(0, each.words().size())
+                .boxed()
                 .forEach(row -> seen.put(
                         row,
                         possible(row, each.from(), each.to(), State::content).stream()

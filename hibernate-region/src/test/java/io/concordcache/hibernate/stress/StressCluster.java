@@ -34,7 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs the applications and their shared database, each in its own process and network namespace. The applications are
- * the members of the cache cluster, except the last, which is a client. Those with even numbers await no unlock.
+ * the members of the cache cluster, except the last, which is a client. Those with even numbers await no unlock,
+ * and the second has the older version of the {@link KeyWorker}.
  * With {@link Workload#WITH_LEASE}, the first two members are servers. The workloads with one server or none have only the
  * last two applications. Closing stops all processes and keeps their logs.
  */
@@ -313,6 +314,7 @@ final class StressCluster implements AutoCloseable {
                                 workload.option(),
                                 verification.option(),
                                 "-D" + VerifiedHits.SETTING + "=" + verification.share(number),
+                                "-D" + KeyWorker.OLDER_VERSION + "=" + (number == 2),
                                 "-Dhibernate.cache.concord.await-unlock=" + (number % 2 != 0)),
                         "application",
                         storeUri(number),

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Three applications are members and one is a client; two of them have {@code await-unlock=true}. They read by id,
  * natural id, query, collection and refresh. They write through ordinary and stateless sessions and with bulk and
  * native statements, including rollbacks and failing statements. A read must return a state that the database had
- * during that read, or at REPEATABLE READ during its session.
+ * during that read, or at REPEATABLE READ during its session. A {@link KeyWorker} adds queries by key, on two layouts.
  *
  * <p>Applications are killed at random times, between the steps of a transaction (soft lock, commit, unlock), and with
  * a lock or an unlock in flight. Partitions apply in either direction, and wall clocks jump by up to an hour.
@@ -115,6 +115,24 @@ class StressIT {
             applications.runFor(MAX_FAULT_FREE_MILLIS, Map.of());
         }
         assertValidHistory(Database.POSTGRESQL, applications);
+    }
+
+    /** The first fault is a failover. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    @Tag("long")
+    void noResultByKeyIsStaleAfterAFailoverAndCrashes(Database database) throws Exception {
+        StressCluster applications = open(database, Workload.MOSTLY_KEYS, Canary.NONE);
+        try (applications) {
+            applications.injectIntoHolder(Fault.KILL, applications.leader());
+            for (Fault fault : Stream.concat(CRASHES.stream(), Stream.of(Fault.CUT, Fault.FAILING))
+                    .toList()) {
+                applications.injectFault(fault);
+                applications.runFor(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
+            }
+        }
+        assertValidHistory(database, applications);
+        assertThat(statistics(applications).get(2)).as("query hits").isPositive();
     }
 
     private StressCluster assertNoStaleRead(Database database, Workload workload) throws Exception {

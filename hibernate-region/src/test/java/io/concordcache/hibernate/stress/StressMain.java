@@ -41,6 +41,7 @@ import org.hibernate.stat.Statistics;
  */
 final class StressMain {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long MIN_KEY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
     private static final boolean HAS_BATCHES = Verification.ofThisProcess() == Verification.WITH_BATCHES;
 
@@ -85,6 +86,9 @@ final class StressMain {
         MetadataSources sources = new MetadataSources(registry.build())
                 .addAnnotatedClass(Row.class)
                 .addAnnotatedClass(InsertWorker.Event.class);
+        if (Workload.ofThisProcess().keyWorkers() > 0) {
+            sources.addAnnotatedClass(KeyWorker.entity());
+        }
         if (HAS_BATCHES) {
             sources.addAnnotatedClass(BatchWorker.Gauge.class);
         }
@@ -130,7 +134,7 @@ final class StressMain {
                 session.createNativeMutationQuery(
                                 "create table stress_number (id bigint primary key, number bigint not null)")
                         .executeUpdate();
-                for (int row = 0; row < rows; row++) {
+                for (int row = 0; row < rows + KeyWorker.CARDS; row++) {
                     session.createNativeMutationQuery("insert into stress_number values (" + row + ", 0)")
                             .executeUpdate();
                 }
@@ -174,6 +178,10 @@ final class StressMain {
             start(new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
         }
         start(new InsertWorker(factory, notes, new Random(seed - 1)), "inserts");
+        for (int i = 0; i < Workload.ofThisProcess().keyWorkers(); i++) {
+            long pause = Math.max(pauseNanos / 4, MIN_KEY_PAUSE_NANOS);
+            start(new KeyWorker(factory, notes, rows, new Random(seed - 2 - i), pause), "keys-" + i);
+        }
         if (HAS_BATCHES) {
             start(new BatchWorker(factory, new Random(seed + threads)), "batches");
         }

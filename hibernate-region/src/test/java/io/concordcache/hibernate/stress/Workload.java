@@ -10,6 +10,8 @@ enum Workload {
     WITHOUT_DISK,
     /** The other workers pause for long, so that most faults hit a commit of the {@link InsertWorker}. */
     MOSTLY_INSERTS,
+    /** The same for several {@link KeyWorker}s. */
+    MOSTLY_KEYS,
     /** An {@link OutsideWriter} changes the same rows as the applications. Needs PostgreSQL. */
     WITH_SQL,
     /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
@@ -73,10 +75,18 @@ enum Workload {
     /** Returns a worker's longest pause between steps. Frequent restarts need spare CPU time. */
     long pauseNanos() {
         return switch (this) {
-            case WITHOUT_DISK, MOSTLY_INSERTS -> 80_000_000;
+            case WITHOUT_DISK, MOSTLY_INSERTS, MOSTLY_KEYS -> 80_000_000;
             case WITH_LEASE -> 20_000_000;
             case ONE_SERVER, ONE_SERVER_WITHOUT_DISK, NO_SERVER -> 5_000_000;
             case HIBERNATE, WITH_SQL, WITH_REPLICA -> 200_000;
+        };
+    }
+
+    int keyWorkers() {
+        return switch (this) {
+            case MOSTLY_KEYS -> 3;
+            case HIBERNATE, WITHOUT_DISK -> 1;
+            default -> 0;
         };
     }
 
