@@ -43,6 +43,14 @@ final class JdbcCatalog implements Catalog {
             "Microsoft SQL Server",
             "select schema_name(schema_id), name from sys.foreign_keys where is_disabled = 1 or is_not_trusted = 1");
 
+    /** A domain may have the clause too, or inherit it. */
+    private static final String SET_ON_UPDATE_IN_H2 = """
+            select TABLE_NAME, COLUMN_NAME from INFORMATION_SCHEMA.COLUMNS where COLUMN_ON_UPDATE is not null
+              or (DOMAIN_NAME is not null and exists (select 1 from INFORMATION_SCHEMA.DOMAINS where DOMAIN_ON_UPDATE is not null))""";
+
+    private static final String COLLATION_OF_H2 =
+            "select 1 from INFORMATION_SCHEMA.SETTINGS where SETTING_NAME = 'COLLATION' and SETTING_VALUE <> 'OFF'";
+
     private final Connection connection;
     private final DatabaseMetaData database;
     private final DatabaseSettings.Handling hiddenTriggers;
@@ -61,9 +69,21 @@ final class JdbcCatalog implements Catalog {
 
     @Override
     public void describe(Map<TableName, TableDescription> tables) throws SQLException {
+        Set<ColumnType.Trait> traits = new HashSet<>();
+        if (database.getDatabaseProductName().equals("H2")) {
+            traits.add(ColumnType.Trait.TELLS_ASCII_APART);
+            Connections.forEachRow(connection, COLLATION_OF_H2, List.of(), _ -> traits.clear());
+            Connections.forEachRow(connection, SET_ON_UPDATE_IN_H2, List.of(), row -> {
+                for (Map.Entry<TableName, TableDescription> each : tables.entrySet()) {
+                    if (each.getKey().name().equalsIgnoreCase(row.getString(1))) {
+                        each.getValue().updated.add(SqlNames.normalize(row.getString(2)));
+                    }
+                }
+            });
+        }
         for (Map.Entry<TableName, TableDescription> each : tables.entrySet()) {
             if (each.getValue().needsColumns) {
-                readColumns(each.getKey(), each.getValue());
+                readColumns(each.getKey(), each.getValue(), Set.copyOf(traits));
                 readIndexes(each.getKey(), each.getValue());
             } else {
                 each.getValue().exists |= exists(each.getKey());
@@ -91,7 +111,7 @@ final class JdbcCatalog implements Catalog {
         return names.contains(SqlNames.normalize(table.name()));
     }
 
-    private void readColumns(TableName name, TableDescription table) throws SQLException {
+    private void readColumns(TableName name, TableDescription table, Set<ColumnType.Trait> traits) throws SQLException {
         try (ResultSet found = database.getColumns(name.catalog(), name.schema(), name.name(), "%")) {
             while (found.next()) {
                 if (!found.getString("TABLE_NAME").equalsIgnoreCase(name.name())) {
@@ -105,11 +125,7 @@ final class JdbcCatalog implements Catalog {
                 table.addColumn(
                         column,
                         new ColumnType(
-                                code,
-                                found.getInt("COLUMN_SIZE"),
-                                found.getInt("DECIMAL_DIGITS"),
-                                collation,
-                                Set.of()));
+                                code, found.getInt("COLUMN_SIZE"), found.getInt("DECIMAL_DIGITS"), collation, traits));
                 boolean hasDefault = !Objects.toString(found.getString("COLUMN_DEF"), "null")
                         .strip()
                         .equalsIgnoreCase("null");

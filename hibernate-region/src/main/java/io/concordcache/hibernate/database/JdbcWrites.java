@@ -59,6 +59,13 @@ final class JdbcWrites {
     private static final String H2_ROUTINES =
             "select ROUTINE_NAME, ROUTINE_DEFINITION, IS_DETERMINISTIC from INFORMATION_SCHEMA.ROUTINES";
 
+    /** By product. Each selects the names of the linked tables, or of those whose constraints may replace a conflicting row. */
+    private static final Map<String, String> HIDDEN_RULES = Map.of(
+            "H2",
+            "select TABLE_NAME from INFORMATION_SCHEMA.TABLES where STORAGE_TYPE = 'TABLE LINK'",
+            "SQLite",
+            "select name from sqlite_master where type = 'table' and (sql like '%replace%' or sql like 'create virtual%')");
+
     private static final Set<String> TABLE_TYPES = Set.of("TABLE", "BASE TABLE", "GLOBAL TEMPORARY");
 
     private JdbcWrites() {}
@@ -97,6 +104,13 @@ final class JdbcWrites {
             found.addOwnSchema(table.qualifier());
         }
         views.forEach(found::addView);
+        if (HIDDEN_RULES.get(product) instanceof String sql) {
+            Connections.forEachRow(
+                    connection,
+                    sql,
+                    List.of(),
+                    row -> found.addTrait(row.getString(1), WriteCatalog.Trait.HIDES_RULES));
+        }
         List<Trigger> triggers = JdbcTriggers.read(connection, product);
         if (triggers == null) {
             relations.forEach(table -> found.addHiddenTriggers(table.name()));

@@ -8,10 +8,15 @@ import java.sql.Types;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the column types of MySQL and MariaDB. */
 final class MysqlTypes {
+    /** The collations without the rules of a language, and the old default. Others equate letters such as I and J, or sequences of letters. */
+    private static final Pattern USUAL_COLLATION = Pattern.compile(
+            "(utf8(mb[34])?|latin1|ascii)_(general|unicode|unicode_520|0900|uca1400)(_nopad)?(_a[is])?_c[is]|latin1_swedish(_nopad)?_ci");
+
     private MysqlTypes() {}
 
     /**
@@ -33,6 +38,12 @@ final class MysqlTypes {
         } else if (type.equals("char")) {
             traits.add(ColumnType.Trait.TRIMS);
         }
+        if (String.valueOf(column.getString("extra")).contains("auto_increment")) {
+            traits.add(ColumnType.Trait.REPLACES_ZERO);
+        }
+        if (tellsAsciiApart(String.valueOf(column.getString("collation_name")))) {
+            traits.add(ColumnType.Trait.TELLS_ASCII_APART);
+        }
         long size = Math.max(column.getLong("character_maximum_length"), column.getLong("numeric_precision"));
         return new ColumnType(
                 code(type),
@@ -40,6 +51,10 @@ final class MysqlTypes {
                 Math.max(column.getInt("numeric_scale"), Math.min(timeDigits, column.getInt("datetime_precision"))),
                 type.equals("varbinary") ? Collation.EXACT : collation(column.getString("collation_name")),
                 traits);
+    }
+
+    static boolean tellsAsciiApart(String collation) {
+        return USUAL_COLLATION.matcher(collation).matches();
     }
 
     private static int code(String type) {

@@ -28,7 +28,13 @@ final class PostgresqlTypes {
             case "textout", "varcharout", "enum_out" ->
                 new ColumnType(Types.VARCHAR, arguments, 0, collation, Set.of());
             case "bpcharout" -> new ColumnType(Types.CHAR, arguments, 0, collation, Set.of());
-            case "citextout" -> new ColumnType(Types.OTHER, 0, 0, Collation.LOOSE, Set.of());
+            case "citextout" ->
+                new ColumnType(
+                        Types.OTHER,
+                        0,
+                        0,
+                        Collation.LOOSE,
+                        collation == Collation.EXACT ? Set.of(ColumnType.Trait.TELLS_ASCII_APART) : Set.of());
             case "numeric_out" -> numeric(arguments >> Short.SIZE, (short) arguments);
             case "int2out" -> plain(Types.SMALLINT, 0);
             case "int4out" -> plain(Types.INTEGER, 0);

@@ -40,7 +40,7 @@ final class PostgresqlWrites {
             named as (
               select oid, nspname, relname, prefix, m[1] as field, m[2]::oid as id
               from tree cross join regexp_matches(nodes, ':(relid|funcid|opfuncid|aggfnoid|winfnoid) ([0-9]+) (?!:inh [a-z]+ :requiredPerms)', 'g') m)
-            select 'relation', nspname, relname, null::text, null::text from relation
+            select 'relation', nspname, relname, relkind::text, null::text from relation
             union all select 'path', s::text, '', null, null from unnest(current_schemas(false)) s
             union all select 'routine', '', proname, case when provolatile <> 'v' and oid not in (select objid from pg_catalog.pg_depend where classid = 'pg_catalog.pg_proc'::regclass and deptype = 'e')
                   then body end, source
@@ -101,7 +101,12 @@ final class PostgresqlWrites {
             String name = mappedName.apply(row.getString(3));
             TableName table = new TableName(null, schema, name);
             switch (row.getString(1)) {
-                case "relation" -> found.addRelation(table);
+                case "relation" -> {
+                    found.addRelation(table);
+                    if (row.getString(4).equals("f")) {
+                        found.addTrait(name, WriteCatalog.Trait.HIDES_RULES);
+                    }
+                }
                 case "path" -> {
                     found.addOwnSchema(schema);
                     found.reads().addToPath(schema);

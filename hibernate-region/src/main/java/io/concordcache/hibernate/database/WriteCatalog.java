@@ -39,7 +39,9 @@ public record WriteCatalog(
         /** The catalog may omit its triggers. */
         HIDES_TRIGGERS,
         /** Its engine has no transactions. */
-        COMMITS_AT_ONCE
+        COMMITS_AT_ONCE,
+        /** A write may change its other rows by rules that the catalog lacks, as those of a foreign server. */
+        HIDES_RULES
     }
 
     /**

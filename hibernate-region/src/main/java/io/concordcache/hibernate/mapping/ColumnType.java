@@ -41,7 +41,11 @@ public record ColumnType(
         /** Returns six significant digits. */
         SIX_DIGITS,
         /** Returns text and numbers in a form of its own. */
-        REFORMATS
+        REFORMATS,
+        /** Generates a number in place of a zero. */
+        REPLACES_ZERO,
+        /** Its collation equates strings of printable ASCII only if they differ in case or in trailing spaces. */
+        TELLS_ASCII_APART
     }
 
     public static final ColumnType UNKNOWN = new ColumnType(Types.NULL, 0, 0, null, Set.of());
@@ -90,6 +94,13 @@ public record ColumnType(
             case Locale locale -> locale.toString().isEmpty();
             case null, default -> false;
         };
+    }
+
+    /** Returns whether strings of printable ASCII are equal only if they differ in case or in trailing spaces. */
+    boolean tellsAsciiApart() {
+        return collation == Collation.EXACT
+                || collation == Collation.PADDED
+                || traits.contains(Trait.TELLS_ASCII_APART);
     }
 
     /** Returns what holds for both of two columns with one name. */

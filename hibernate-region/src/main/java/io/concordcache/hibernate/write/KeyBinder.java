@@ -7,6 +7,7 @@ import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.KeyColumn;
 import io.concordcache.hibernate.mapping.KeyEquality;
+import io.concordcache.hibernate.mapping.KeyValues;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;

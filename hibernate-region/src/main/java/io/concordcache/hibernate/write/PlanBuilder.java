@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.WriteEffects;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.write;
 
 import io.concordcache.hibernate.compat.jdbc.Parameters;
-import io.concordcache.hibernate.compat.statement.MutationType;
+import io.concordcache.hibernate.database.WriteEffects;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.transaction.ChangeSink;
@@ -23,7 +23,7 @@ public record WritePlan(
         boolean isOpaque,
         Set<TableChange> tables) {
     /** Stands for any change of any table. */
-    public static final TableChange ANY_TABLE = new TableChange("", MutationType.UPDATE, null);
+    public static final TableChange ANY_TABLE = WriteEffects.ANY_TABLE;
 
     public static final WritePlan NOTHING = new WritePlan(List.of(), List.of(), Set.of(), false);
 

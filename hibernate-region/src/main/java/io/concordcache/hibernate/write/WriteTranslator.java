@@ -2,8 +2,7 @@ package io.concordcache.hibernate.write;
 
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
-import io.concordcache.hibernate.database.WriteCatalog;
-import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.database.WriteEffects;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.SqlSources;
 import io.concordcache.hibernate.mapping.WatchedTable;
@@ -23,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a statement changes in the cache of one session factory. Thread-safe. */
@@ -155,17 +153,10 @@ public final class WriteTranslator {
         DatabaseSchema schema = database.schema();
         Plans known = plans;
         if (known == null || known.schema != schema || known.isOutdated != isOutdated) {
-            WriteCatalog catalog = schema == null || isOutdated ? null : schema.writes();
-            List<Cascade> cascades = schema == null || catalog == null
-                    ? List.of()
-                    : Stream.concat(schema.cascades().stream(), catalog.cascades().stream())
-                            .distinct()
-                            .toList();
             known = new Plans(
                     schema,
                     isOutdated,
-                    new WriteEffects.Database(
-                            catalog, context.mapping().graph().cascades(cascades), temporaryTables::contains),
+                    WriteEffects.Database.of(isOutdated ? null : schema, context.mapping(), temporaryTables::contains),
                     newCache(),
                     newCache());
             plans = known;

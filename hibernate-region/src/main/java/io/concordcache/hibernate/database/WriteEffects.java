@@ -1,7 +1,7 @@
-package io.concordcache.hibernate.write;
+package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.statement.MutationType;
-import io.concordcache.hibernate.database.WriteCatalog;
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
 import io.concordcache.hibernate.mapping.TableChange;
@@ -24,10 +24,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All that one statement may write, through routines, triggers, views, partitions and cascades. Does no I/O. */
-final class WriteEffects {
+public final class WriteEffects {
+    /** Stands for any change of any table. */
+    public static final TableChange ANY_TABLE = new TableChange("", MutationType.UPDATE, null);
+
     /** Concord's own tables, and those of Flyway and Liquibase. */
     private static final Pattern BOOKKEEPING = Pattern.compile(
             "concord_(outbox|lease|change|change_cursor)|flyway_schema_history|databasechangelog(lock|history)?");
@@ -38,7 +42,19 @@ final class WriteEffects {
      * @param catalog null if it is unknown or outdated
      * @param isTemporary tests the names that the catalog lacks
      */
-    record Database(@Nullable WriteCatalog catalog, CascadeGraph cascades, Predicate<String> isTemporary) {}
+    public record Database(@Nullable WriteCatalog catalog, CascadeGraph cascades, Predicate<String> isTemporary) {
+        /** Returns what a schema tells. It is null if it is unknown or outdated. */
+        public static Database of(
+                @Nullable DatabaseSchema schema, CacheMapping mapping, Predicate<String> isTemporary) {
+            WriteCatalog catalog = schema == null ? null : schema.writes();
+            List<Cascade> cascades = schema == null || catalog == null
+                    ? List.of()
+                    : Stream.concat(schema.cascades().stream(), catalog.cascades().stream())
+                            .distinct()
+                            .toList();
+            return new Database(catalog, mapping.graph().cascades(cascades), isTemporary);
+        }
+    }
 
     /** @param isReported whether it is locked already, so that only its triggers count */
     private record Step(SqlWrite write, boolean isReported) {}
@@ -55,8 +71,12 @@ final class WriteEffects {
     private boolean isOpaque;
     private boolean hasUnknownNames;
 
-    /** @param isReported whether the statement's own writes and their cascades are locked already */
-    WriteEffects(SqlSummary statement, boolean isReported, Database database) {
+    /**
+     * Follows a statement.
+     *
+     * @param isReported whether its own writes and their cascades are locked already
+     */
+    public WriteEffects(SqlSummary statement, boolean isReported, Database database) {
         this.database = database;
         traits.addAll(statement.traits());
         add(statement, isReported);
@@ -80,29 +100,29 @@ final class WriteEffects {
     }
 
     /** Omits the tables in foreign schemas. */
-    Set<SqlWrite> writes() {
+    public Set<SqlWrite> writes() {
         return writes;
     }
 
-    Set<TableChange> tables() {
+    public Set<TableChange> tables() {
         return isOpaque
-                ? Set.of(WritePlan.ANY_TABLE)
+                ? Set.of(ANY_TABLE)
                 : writes.stream()
                         .map(write -> new TableChange(write.table(), typeOf(write), write.columns()))
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    Set<SqlTrait> traits() {
+    public Set<SqlTrait> traits() {
         return traits;
     }
 
     /** Returns whether the statement may write anything. */
-    boolean isOpaque() {
+    public boolean isOpaque() {
         return isOpaque;
     }
 
     /** Returns whether a newer catalog may tell more. */
-    boolean hasUnknownNames() {
+    public boolean hasUnknownNames() {
         return hasUnknownNames;
     }
 
@@ -233,7 +253,7 @@ final class WriteEffects {
         return rule.isCausedBy(new TableChange(write.table(), typeOf(write), hasTriggers ? null : write.columns()));
     }
 
-    static MutationType typeOf(SqlWrite write) {
+    public static MutationType typeOf(SqlWrite write) {
         return switch (write.type()) {
             case INSERT -> MutationType.INSERT;
             case UPDATE -> MutationType.UPDATE;

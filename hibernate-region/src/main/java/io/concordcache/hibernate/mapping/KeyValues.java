@@ -1,6 +1,5 @@
-package io.concordcache.hibernate.write;
+package io.concordcache.hibernate.mapping;
 
-import io.concordcache.hibernate.mapping.ColumnType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Types;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts literals and parameters to the parts of cache keys, but only where every database agrees on the conversion. */
-final class KeyValues {
+public final class KeyValues {
     /** MySQL may compare a string with an integer as floating-point numbers. */
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,15}");
 
@@ -24,7 +23,7 @@ final class KeyValues {
      *
      * @param type one that a {@link KeyColumn} can have
      */
-    static @Nullable Object convert(Object value, Class<?> type, ColumnType column) {
+    public static @Nullable Object convert(Object value, Class<?> type, ColumnType column) {
         if (type == String.class) {
             return value instanceof String text
                             && TEXT_TYPES.contains(column.code())
