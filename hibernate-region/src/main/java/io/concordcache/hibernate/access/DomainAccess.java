@@ -14,8 +14,10 @@ import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.read.ReferenceLayout;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.region.KeyedLoads;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.region.ValueTag;
 import io.concordcache.hibernate.region.WriteBackGuard;
 import io.concordcache.hibernate.store.ClearCause;
@@ -611,6 +613,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public void evict(Object key) {
         try {
             invalidator().evict((RegionKey) key);
+            evictKeyedLoads();
         } catch (CacheException e) {
             // A stateless refresh must succeed in an outage, but makes the same call as Cache.evict, which must fail.
             if (role.kind() != Role.Kind.ENTITY || !Callers.isStatelessSession()) {
@@ -630,5 +633,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                         new RoleHandle(region, handle().name(), handle().prefix(), coversRegion),
                         RoleLock.ALL,
                         ClearCause.EVICTION);
+        evictKeyedLoads();
+    }
+
+    private void evictKeyedLoads() {
+        if (role.kind() == Role.Kind.ENTITY
+                && TimestampsRegionImpl.keyedLoadsOf(context().sessionFactory()) instanceof KeyedLoads loads) {
+            loads.onEviction();
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.KeyedLoads;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
 import java.util.List;
@@ -85,6 +87,15 @@ public final class DomainDataRegionImpl extends BaseRegion implements DomainData
             exposedPrefixes = known;
         }
         return !known.isEmpty() && known.stream().anyMatch(key::startsWith);
+    }
+
+    @Override
+    public void clear() {
+        super.clear();
+        if (!entities.isEmpty()
+                && TimestampsRegionImpl.keyedLoadsOf(context().sessionFactory()) instanceof KeyedLoads loads) {
+            loads.onEviction();
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.query.CacheableExecution;
+import io.concordcache.hibernate.compat.query.LoaderContents;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.hibernate.compat.statement.StatementListener;
@@ -58,7 +59,7 @@ final class ImpliedHints {
         // The options of a loader say to ignore the cache, whatever the session's mode is.
         arguments[EXECUTION] = CacheableExecution.isOfQuery(execution)
                 ? new CacheableExecution(execution, options.getCacheMode(), options.getResultCacheRegionName())
-                : new CacheableExecution(execution, null, null);
+                : new CacheableExecution(execution, null, LoaderContents.REGION);
         if (counted != null) {
             arguments[last] = CACHEABLE_COUNT;
         }

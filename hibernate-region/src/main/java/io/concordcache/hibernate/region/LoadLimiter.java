@@ -52,6 +52,12 @@ public final class LoadLimiter {
         this.writer = writer;
     }
 
+    /** Returns the TTL of a new entry, as of about a minute ago. */
+    long ttlMillis() {
+        inspector.checkBounds();
+        return inspector.bounds().ttlMillis();
+    }
+
     /** Counts a load, and returns false if it is to be skipped. The region then has no entry that the load would have replaced. */
     public boolean admits(SharedSessionContractImplementor session, Bytes key) {
         SessionReads reads = TransactionSync.of(session).reads();

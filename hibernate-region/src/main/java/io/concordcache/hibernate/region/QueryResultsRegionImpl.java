@@ -40,6 +40,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     private final RoleCounters lookups;
     private final QueryLookups remote = new QueryLookups();
     private final @Nullable HitSampler sampler;
+    private final boolean holdsLoads;
 
     private final BiPredicate<SharedSessionContractImplementor, Object> isWorthServing;
 
@@ -49,6 +50,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         super(context, name, RegionSettings.Kind.QUERY);
         this.isWorthServing = isWorthServing;
         sampler = context.sampler();
+        holdsLoads = name.equals(KeyedLoads.REGION);
         tag = new ValueTag(context, CacheMapping::querySignature);
         lookups = counters().of(name);
     }
@@ -74,7 +76,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query.key() == null) {
             return MissReason.BYPASSED_KEY;
         }
-        query.setSpaces(analysis.spacesOf(query.statement()));
+        Set<String> tables = analysis.spacesOf(query.statement());
+        query.setSpaces(holdsLoads ? KeyedLoads.spacesOf(tables) : tables);
         if (!context().database().visibility().isSharedQuery(query.statement())
                 || context().rewrites().cover(query.statement().getSqlString())) {
             return MissReason.BYPASSED_VISIBILITY;
@@ -222,7 +225,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             var _ = writer().joinPending(keyOf(query));
             return;
         }
-        if (hasSameRows(query.refusedResult(), rows)) {
+        Expiry expiry = expiryOf(query, value, session);
+        if (expiry == null || hasSameRows(query.refusedResult(), rows)) {
             return;
         }
         Bytes name = keyOf(query);
@@ -238,8 +242,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 timestamps.onCachedQuery(query);
             }
             BooleanSupplier send = () -> writer().offerResult(
-                            name,
-                            new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
+                            name, new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, expiry)));
             // Hibernate also offers the first rows of a query that fails.
             query.setOnSuccess(() -> {
                 var _ = (TransactionSync.of(session).mayReadOwnChanges()
@@ -248,6 +251,14 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         : send.getAsBoolean();
             });
         }
+    }
+
+    /** Returns null if the result is not to be stored. */
+    private @Nullable Expiry expiryOf(
+            SessionReads.Query query, Object result, SharedSessionContractImplementor session) {
+        return holdsLoads && TimestampsRegionImpl.keyedLoadsOf(session.getFactory()) instanceof KeyedLoads loads
+                ? loads.expiryOf(query.statement(), result, this, session)
+                : Expiry.BY_RULE;
     }
 
     private static boolean mayShowUncommitted(SessionReads.Query query, SharedSessionContractImplementor session) {

@@ -2,10 +2,13 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.raft.core.value.CacheDefinition;
 
-/** The eviction bounds of a region. Each may be {@link CacheDefinition#UNBOUNDED}. */
-record RegionBounds(long maxEntries, long maxBytes) {
+/** The eviction bounds of a region, each of which may be {@link CacheDefinition#UNBOUNDED}, and the TTL of a new entry. */
+record RegionBounds(long maxEntries, long maxBytes, long ttlMillis) {
     static RegionBounds of(CacheDefinition region) {
-        return new RegionBounds(region.maxEntries(), region.maxBytes());
+        return new RegionBounds(
+                region.maxEntries(),
+                region.maxBytes(),
+                region.expiry().onCreation().millis());
     }
 
     boolean isUnbounded() {

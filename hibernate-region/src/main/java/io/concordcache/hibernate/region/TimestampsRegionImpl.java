@@ -26,7 +26,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.cache.spi.TimestampsRegion;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class TimestampsRegionImpl extends BaseRegion implements TimestampsRegion {
     private final RoleCounters lookups;
     private final StoredSpaceMarkers markers = new StoredSpaceMarkers(this);
+    private final KeyedLoads keyedLoads;
 
     /** The absent spaces whose entries are being created, each with the thread that has asked for it. */
     private final Map<Bytes, Thread> recreating = new ConcurrentHashMap<>();
@@ -44,6 +47,14 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     public TimestampsRegionImpl(RegionContext context, String name) {
         super(context, name, RegionSettings.Kind.TIMESTAMPS);
         lookups = counters().of(name);
+        keyedLoads = new KeyedLoads(context, this);
+    }
+
+    /** Returns null if the query cache is off. */
+    public static @Nullable KeyedLoads keyedLoadsOf(SessionFactoryImplementor factory) {
+        return factory.getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
+                ? timestamps.keyedLoads
+                : null;
     }
 
     /**
@@ -179,8 +190,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
      */
     public void createSpaces() {
         DependencyGraph graph = context().mapping().graph();
-        List<Bytes> spaces = graph.tables().stream()
-                .flatMap(table -> graph.querySpacesOf(table).stream())
+        List<Bytes> spaces = Stream.concat(
+                        graph.tables().stream().flatMap(table -> graph.querySpacesOf(table).stream()),
+                        Stream.of(KeyedLoads.EVICTIONS))
                 .distinct()
                 .map(KeyCodec::ofQuerySpace)
                 .toList();

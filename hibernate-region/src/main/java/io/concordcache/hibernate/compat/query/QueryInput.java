@@ -51,7 +51,7 @@ public record QueryInput(String sql, List<ParameterRecorder.Call> parameters, in
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
-    private static LockMode lockOf(QueryOptions options) {
+    public static LockMode lockOf(QueryOptions options) {
         return options.getLockOptions() == null
                 ? LockMode.NONE
                 : options.getLockOptions().getLockMode();
