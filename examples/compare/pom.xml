@@ -13,7 +13,7 @@
 
   <artifactId>concord-examples-compare</artifactId>
   <name>Concord example beside Ehcache</name>
-  <description>The answers of one Hibernate application without a cache, with Ehcache and with Concord</description>
+  <description>The answers and SQL statements of Hibernate applications without a cache, with Ehcache and with Concord</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -26,6 +26,18 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
       <version>0.8.0</version>
+    </dependency>
+    <!-- only its helpdesk -->
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-benchmarks</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>

@@ -19,8 +19,8 @@ import org.hibernate.SessionFactory;
 public class HelpdeskModel implements Model<Request> {
     private final InitialData data;
 
-    /** Takes the factor by which every table is larger than by default. */
-    public HelpdeskModel(int scale) {
+    /** Takes the size of every table, relative to the default. */
+    public HelpdeskModel(double scale) {
         data = new InitialData(scale);
     }
 

@@ -11,30 +11,34 @@ import java.util.function.IntUnaryOperator;
 /**
  * The rows with which every database starts. The ids of each table count from 1.
  *
- * @param scale the factor by which every table is larger than by default
+ * @param scale the size of every table, relative to the default
  */
-record InitialData(int scale) {
+record InitialData(double scale) {
     private static final List<String> TOPICS = List.of(
             "login", "invoice", "delivery", "refund", "password", "export", "printer", "upgrade", "license", "backup");
 
     int customers() {
-        return 1_000 * scale;
+        return scaled(1_000);
     }
 
     int orders() {
-        return 10_000 * scale;
+        return scaled(10_000);
     }
 
     int projects() {
-        return 25 * scale;
+        return scaled(25);
     }
 
     int tickets() {
-        return 5_000 * scale;
+        return scaled(5_000);
     }
 
     int agents() {
-        return 50 * scale;
+        return scaled(50);
+    }
+
+    private int scaled(int rows) {
+        return (int) Math.round(rows * scale);
     }
 
     static String email(long customer) {

@@ -3,7 +3,6 @@ package io.concordcache.examples.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,16 +10,21 @@ import org.junit.jupiter.api.Test;
 
 class CompareTest {
     @Test
-    void concordAnswersAsTheDatabaseDoesAndSavesTheStatements() throws IOException {
+    void concordAnswersAsTheDatabaseDoesAndSavesTheStatements() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Compare.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
         String output = printed.toString(StandardCharsets.UTF_8);
 
-        assertThat(answers(output, "no cache")).containsExactly("price 12", "size 1", "not found", "400");
+        assertThat(answers(output, "no cache")).startsWith("price 12", "size 1", "not found");
         assertThat(answers(output, "Ehcache")).startsWith("price 10  <- STALE", "size 0  <- STALE", "found  <- STALE");
         List<String> concord = answers(output, "Concord");
         assertThat(concord).startsWith("price 12", "size 1", "not found");
-        assertThat(Integer.parseInt(concord.get(3))).isLessThan(100);
+        assertThat(concord.getLast()).endsWith("with 0 wrong answers");
+        assertThat(statements(output, "Concord")).isLessThan(statements(output, "no cache"));
+    }
+
+    private static double statements(String output, String cache) {
+        return Double.parseDouble(answers(output, cache).getLast().replaceFirst(",.*", ""));
     }
 
     private static List<String> answers(String output, String cache) {

@@ -6,6 +6,7 @@ import io.concordcache.benchmarks.FigureTable;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.JarVersions;
 import io.concordcache.benchmarks.application.SqlChangeComparison.Side;
+import io.concordcache.benchmarks.application.helpdesk.HelpdeskMain;
 import io.concordcache.benchmarks.application.shop.Column;
 import io.concordcache.benchmarks.application.shop.ShopMain;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.logging.LogManager;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Option;
             "  benchmarks/run --application --columns none,client --phases warm,cold",
             "  benchmarks/run --application --users --states full-load,slow-network --columns client,hazelcast",
             "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
+            "  benchmarks/run --helpdesk                 counts the SQL of the helpdesk",
             "  benchmarks/run --page application         also updates the documentation"
         })
 public final class ApplicationBenchmark implements Callable<Integer> {
@@ -94,6 +97,12 @@ public final class ApplicationBenchmark implements Callable<Integer> {
                         "measure concurrent users and failures with 10 and 40 ms per round trip, in place of the phases,"
                                 + " for none, member, client, awaited, leased and hazelcast; takes about 12 minutes")
         boolean users;
+
+        @Option(
+                names = "--helpdesk",
+                description =
+                        "measure the throughput and CPU time of the helpdesk, in place of the shop, for none, client and hazelcast; takes about 3 minutes")
+        boolean helpdesk;
 
         Duration roundTrip() {
             return Duration.ofMillis(roundTrips || commits || users ? 10 : 1);
@@ -150,6 +159,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     /** See {@code --help}. */
     public static void main(String[] args) {
+        LogManager.getLogManager().reset();
         String command = ("benchmarks/run --application " + String.join(" ", args)).strip();
         System.exit(new CommandLine(new ApplicationBenchmark(command))
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -173,7 +183,8 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
             String postgreSql = testbed.startDatabase(chosen);
             List<Deployment> deployments = chosen.stream()
-                    .map(column -> new Deployment(testbed, column))
+                    .map(column ->
+                            new Deployment(testbed, comparison.helpdesk ? HelpdeskMain.class : ShopMain.class, column))
                     .toList();
             Measurements measurements = new Measurements();
             int rounds = smoke ? 1 : 3;
@@ -183,6 +194,14 @@ public final class ApplicationBenchmark implements Callable<Integer> {
                 write("round-trips", new RoundTripComparison(testbed, started(deployments), rounds).all(), postgreSql);
             } else if (comparison.commits) {
                 write("commits", new RoundTripComparison(testbed, started(deployments), rounds).commits(), postgreSql);
+            } else if (comparison.helpdesk) {
+                for (Column column : chosen) {
+                    HelpdeskMain.install(column);
+                }
+                write(
+                        "helpdesk-load",
+                        new HelpdeskComparison(started(deployments), smoke ? 25 : 1).measure(),
+                        postgreSql);
             } else if (comparison.users) {
                 measureUsers(new UserComparison(testbed, rounds), deployments, postgreSql);
             } else {
@@ -215,6 +234,9 @@ public final class ApplicationBenchmark implements Callable<Integer> {
     private Set<Column> chosenColumns() {
         if (comparison.sqlChanges) {
             return EnumSet.of(Column.CLIENT, Column.WATCHING);
+        }
+        if (comparison.helpdesk) {
+            return EnumSet.copyOf(HelpdeskComparison.COLUMNS);
         }
         if (!columns.isEmpty()) {
             return EnumSet.copyOf(columns);

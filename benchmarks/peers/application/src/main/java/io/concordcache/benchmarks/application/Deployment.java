@@ -27,6 +27,7 @@ final class Deployment {
     private static final long BETWEEN_REPEATS_MILLIS = 5;
 
     private final Testbed testbed;
+    private final Class<?> main;
     private final Column column;
     private final Map<Integer, NodeProcess> servers = new ConcurrentHashMap<>();
     private final Map<Integer, NodeProcess> serving = new ConcurrentHashMap<>();
@@ -36,7 +37,9 @@ final class Deployment {
     /** For each replaced value, when its write was acknowledged. */
     private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
 
-    Deployment(Testbed testbed, Column column) {
+    /** Takes the main class of the instances. Only those of {@link ShopMain} serve requests one by one. */
+    Deployment(Testbed testbed, Class<?> main, Column column) {
+        this.main = main;
         this.testbed = testbed;
         this.column = column;
     }
@@ -89,7 +92,7 @@ final class Deployment {
             cluster().moveLeadership();
         }
         for (int number = 0; number < column.instances(); number++) {
-            serving.put(number, testbed.startInstance(column, number));
+            serving.put(number, testbed.startInstance(main, column, number));
         }
         awaitReady(serving);
         if (column == Column.MEMBER) {
@@ -191,10 +194,15 @@ final class Deployment {
         }
     }
 
-    /** Sends one of the commands of {@link ShopMain}. */
+    /** Sends one of the commands of the main class. */
     void command(int instance, String command) throws BenchmarkFailedException, InterruptedException {
+        var _ = ask(instance, command);
+    }
+
+    /** Sends a command, and returns its answer. */
+    String ask(int instance, String command) throws BenchmarkFailedException, InterruptedException {
         synchronized (instanceLocks.get(instance)) {
-            Objects.requireNonNull(serving.get(instance)).ask(command, Testbed.TIMEOUT);
+            return Objects.requireNonNull(serving.get(instance)).ask(command, Testbed.TIMEOUT);
         }
     }
 
@@ -230,7 +238,7 @@ final class Deployment {
             }
             old.ask(ShopMain.SHUT_DOWN, Testbed.TIMEOUT);
             old.close();
-            NodeProcess started = testbed.startInstance(column, number);
+            NodeProcess started = testbed.startInstance(main, column, number);
             started.awaitResponse(Testbed.TIMEOUT);
             // The readiness check, without which class loading would dominate the latency.
             for (Action action : Traffic.PAGES) {

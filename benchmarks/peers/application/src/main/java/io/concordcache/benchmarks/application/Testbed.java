@@ -116,8 +116,8 @@ final class Testbed implements AutoCloseable {
         return java("server", column, number, arguments);
     }
 
-    /** Starts an instance of the shop without waiting for it. */
-    NodeProcess startInstance(Column column, int number) throws IOException {
+    /** Starts an instance of an application without waiting for it. */
+    NodeProcess startInstance(Class<?> main, Column column, int number) throws IOException {
         List<String> arguments = new ArrayList<>();
         if (column.isConcord()) {
             concordSettings.forEach((name, value) -> arguments.add("-D" + name + "=" + value));
@@ -125,8 +125,7 @@ final class Testbed implements AutoCloseable {
         if (column == Column.HAZELCAST) {
             arguments.addAll(List.of(System.getProperty("benchmarks.hazelcast").split(" ", -1)));
         }
-        arguments.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), ShopMain.class.getName(), column.name()));
+        arguments.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), column.name()));
         return java("instance", column, number, arguments);
     }
 

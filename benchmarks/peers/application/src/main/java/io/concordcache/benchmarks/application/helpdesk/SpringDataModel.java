@@ -26,7 +26,7 @@ public final class SpringDataModel extends HelpdeskModel {
     /** The counted views that are added to every 100 other writes. */
     private static final int VIEWS = 25;
 
-    public SpringDataModel(int scale) {
+    public SpringDataModel(double scale) {
         super(scale);
     }
 

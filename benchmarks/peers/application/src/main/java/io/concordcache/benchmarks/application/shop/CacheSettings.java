@@ -5,6 +5,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 import io.concordcache.benchmarks.concord.ConcordServerSubject;
 import io.concordcache.benchmarks.member.NodeAssignment;
+import io.concordcache.benchmarks.statements.CacheSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,17 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.cache.CacheManager;
-import javax.cache.Caching;
-import javax.cache.configuration.MutableConfiguration;
-import org.hibernate.cache.spi.RegionFactory;
 
 /** Configures the second-level cache of an instance. */
-final class CacheSettings {
+public final class CacheSettings {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
 
     private CacheSettings() {}
 
-    static Map<String, Object> of(Column column, NodeAssignment node) throws IOException {
+    public static Map<String, Object> of(Column column, NodeAssignment node) throws IOException {
         return switch (column) {
             case NONE ->
                 Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false");
@@ -50,27 +48,20 @@ final class CacheSettings {
         return Map.of(FACTORY, "concord", "hibernate.cache.concord.uri", uri);
     }
 
-    /** A cache that Hibernate creates has JCache's defaults, with which Ehcache would deserialize every hit. */
     private static Map<String, Object> ehcache() {
-        CacheManager manager = Caching.getCachingProvider("org.ehcache.jsr107.EhcacheCachingProvider")
-                .getCacheManager();
-        Stream.concat(
-                        Stream.of(
-                                        "Category",
-                                        "Brand",
-                                        "Product",
-                                        "Product.variants",
-                                        "Product.reviews",
-                                        "Variant",
-                                        "Review",
-                                        "Bundle",
-                                        "Bundle.parts",
-                                        "Part")
-                                .map(name -> Product.class.getPackageName() + "." + name),
-                        Stream.of(
-                                RegionFactory.DEFAULT_QUERY_RESULTS_REGION_UNQUALIFIED_NAME,
-                                RegionFactory.DEFAULT_UPDATE_TIMESTAMPS_REGION_UNQUALIFIED_NAME))
-                .forEach(region -> manager.createCache(region, new MutableConfiguration<>().setStoreByValue(false)));
+        CacheManager manager = CacheSetup.ehcache(Stream.of(
+                        "Category",
+                        "Brand",
+                        "Product",
+                        "Product.variants",
+                        "Product.reviews",
+                        "Variant",
+                        "Review",
+                        "Bundle",
+                        "Bundle.parts",
+                        "Part")
+                .map(name -> Product.class.getPackageName() + "." + name)
+                .toList());
         return Map.of(
                 FACTORY,
                 "jcache",
