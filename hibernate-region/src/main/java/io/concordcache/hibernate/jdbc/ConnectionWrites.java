@@ -69,7 +69,10 @@ final class ConnectionWrites implements ConnectionAdvice {
 
     /** Adds the plan of each subscriber to a write set. Returns null if there is none yet, and no plan needs one. */
     private @Nullable WriteSet collect(
-            @Nullable WriteSet earlier, Function<Subscriber, WritePlan> plans, Parameters parameters)
+            @Nullable WriteSet earlier,
+            Function<Subscriber, WritePlan> plans,
+            @Nullable String sql,
+            Parameters parameters)
             throws SQLException {
         if (isObservedBelow()) {
             return null;
@@ -83,7 +86,7 @@ final class ConnectionWrites implements ConnectionAdvice {
             WritePlan plan = plans.apply(subscriber);
             hasPlannedWrite |= plan.writes() || !plan.tables().isEmpty();
             if (WriteSet.needs(subscriber, plan) && subscriber.mayCache(database(), target)) {
-                writes = with(writes, subscriber, plan, parameters);
+                writes = with(writes, subscriber, plan, sql, parameters);
             }
         }
         List<Subscriber> guests = Audience.GUESTS.subscribers();
@@ -93,16 +96,20 @@ final class ConnectionWrites implements ConnectionAdvice {
                 WritePlan plan = plans.apply(guest);
                 writes = plan.isEmpty() || !guest.mayCache(database(), target)
                         ? writes
-                        : with(writes, guest, plan, parameters);
+                        : with(writes, guest, plan, sql, parameters);
             }
         }
         return writes;
     }
 
     private static WriteSet with(
-            @Nullable WriteSet earlier, Subscriber subscriber, WritePlan plan, Parameters parameters) {
+            @Nullable WriteSet earlier,
+            Subscriber subscriber,
+            WritePlan plan,
+            @Nullable String sql,
+            Parameters parameters) {
         WriteSet writes = earlier == null ? new WriteSet() : earlier;
-        writes.add(subscriber, plan, parameters);
+        writes.add(subscriber, plan, sql, parameters);
         return writes;
     }
 
@@ -138,7 +145,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     }
 
     private @Nullable WriteSet everything() throws SQLException {
-        WriteSet all = collect(null, Subscriber::anything, new Parameters());
+        WriteSet all = collect(null, Subscriber::anything, null, new Parameters());
         hasPlannedWrite = false;
         return all;
     }
@@ -260,8 +267,8 @@ final class ConnectionWrites implements ConnectionAdvice {
                 planVersion = audience.planVersion();
             }
             return given == null
-                    ? collect(earlier, subscriber -> subscriber.planOf(sql, author), parameters)
-                    : collect(earlier, subscriber -> subscriber.planOf(sql, null), new Parameters());
+                    ? collect(earlier, subscriber -> subscriber.planOf(sql, author), sql, parameters)
+                    : collect(earlier, subscriber -> subscriber.planOf(sql, null), sql, new Parameters());
         }
 
         @Override
@@ -349,6 +356,7 @@ final class ConnectionWrites implements ConnectionAdvice {
                     collect(
                             null,
                             each -> query == null ? each.anything() : each.planOfRowChange(query),
+                            null,
                             new Parameters()),
                     call);
         }

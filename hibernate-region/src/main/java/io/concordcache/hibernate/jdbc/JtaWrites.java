@@ -121,7 +121,7 @@ final class JtaWrites implements Synchronization {
                     && !catalogVersions.remove(subscriber, check.catalogVersion())) {
                 catalogVersions.remove(subscriber);
                 WriteSet everything = new WriteSet();
-                everything.add(subscriber, subscriber.anything(), new Parameters());
+                everything.add(subscriber, subscriber.anything(), null, new Parameters());
                 add(everything);
             }
         }

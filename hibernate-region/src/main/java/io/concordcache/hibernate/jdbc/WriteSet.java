@@ -41,7 +41,7 @@ final class WriteSet {
     }
 
     @SuppressWarnings("ReferenceEquality") // a translator keeps its plans
-    void add(Subscriber subscriber, WritePlan plan, Parameters parameters) {
+    void add(Subscriber subscriber, WritePlan plan, @Nullable String sql, Parameters parameters) {
         if (plan == lastPlan) {
             plan.addKeysTo(changesOf(subscriber), parameters);
             return;
@@ -54,7 +54,9 @@ final class WriteSet {
             addTables(subscriber, plan.tables());
         }
         if (hasTables || plan.writes() || plan.traits().contains(SqlTrait.CHANGES_SCHEMA)) {
-            plan.addTo(changesOf(subscriber), parameters);
+            ConnectionChanges sink = changesOf(subscriber);
+            sink.setStatement(sql);
+            plan.addTo(sink, parameters);
             lastPlan = plan.traits().isEmpty() ? plan : null;
         }
     }

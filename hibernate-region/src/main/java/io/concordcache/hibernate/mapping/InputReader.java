@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@linkplain SqlInputs inputs} that a text names, in linear time. It may find too many, but not too few. An instance reads one text. */
@@ -133,7 +134,9 @@ public final class InputReader {
         if (code.is(at, SqlTokens.Kind.STRING)) {
             String content = code.content(at).strip().toLowerCase(Locale.ROOT);
             boolean isConverted = syntax != SqlSyntax.MYSQL && syntax != SqlSyntax.H2;
-            return isConverted && BuiltInNames.isRelativeTime(content) ? "the time '" + content + "'" : null;
+            return isConverted && BuiltInNames.isRelativeTime(content)
+                    ? "the time '" + relativeWord(content) + "'"
+                    : null;
         }
         int end = code.endOfName(at);
         if (end > at + 1) {
@@ -158,6 +161,14 @@ public final class InputReader {
         }
         boolean isVariable = code.is(at, '@') && code.touchesNext(at) && syntax != SqlSyntax.POSTGRESQL;
         return isVariable ? "a session variable" : null;
+    }
+
+    /** The rest of the literal is a value, which no report may show. */
+    private static String relativeWord(String time) {
+        return Stream.of("today", "tomorrow", "yesterday")
+                .filter(time::contains)
+                .findFirst()
+                .orElse("now");
     }
 
     /** MySQL and SQLite do not reserve this word. */

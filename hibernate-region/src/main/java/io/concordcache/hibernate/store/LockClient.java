@@ -347,6 +347,11 @@ public final class LockClient {
         });
     }
 
+    /** See {@link PendingUnlocks#thenRun}. */
+    public void afterUnlocks(Runnable action) {
+        pending.thenRun(action);
+    }
+
     /** Waits for the pending unlocks, up to the operation timeout. */
     void close() {
         pending.close();

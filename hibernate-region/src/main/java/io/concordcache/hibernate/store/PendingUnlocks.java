@@ -39,6 +39,12 @@ final class PendingUnlocks implements ExitHook.Task, AutoCloseable {
         }
     }
 
+    /** Runs an action once the unlocks that are pending now have ended. */
+    void thenRun(Runnable action) {
+        var _ = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+                .thenRun(action);
+    }
+
     @Override
     public Runnable finish() {
         isFinishing = true;

@@ -47,6 +47,12 @@ public interface RegionHandle {
     /** Records that this node has cleared the roles with a key prefix, to explain their next misses. */
     void recordClear(Bytes prefix, ClearCause cause);
 
+    /** Records a write of this node for the {@link MissLog}, before it is locked. */
+    default void recordWrite(Bytes key, TracedWrite write) {}
+
+    /** The same for all keys of the roles with a prefix, or for unknown ones among them. */
+    default void recordRoleWrite(Bytes prefix, boolean isAll, TracedWrite write) {}
+
     /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
     void recordWaitSince(long beganNanos);
 

@@ -42,6 +42,8 @@ public final class RoleClearer {
         Outcome outcome = store.execute(lock.prefixes().isEmpty() ? new Command.Clear(regionCacheId) : lock);
         if (outcome.held() && (extent.isAll() || lock.prefixes().isEmpty())) {
             count(role, cause);
+        } else if (outcome.held()) {
+            role.region().recordRoleWrite(role.prefix(), false, TracedWrite.endedAt(store.lastStamp() + 1));
         }
         if (outcome.held() && !lock.prefixes().isEmpty()) {
             var _ = store.execute(new SoftLockCommand.SoftUnlock(lock.id(), List.of(), List.of()));

@@ -88,6 +88,7 @@ public final class StoreConnection implements AutoCloseable {
     private final CacheStore.Subscription outages;
     private volatile boolean isClosed;
     private volatile boolean isPrivate;
+    private volatile long lastUntracedWrite;
 
     /** The classes allowed in values. */
     private record AllowedClasses(FilterMode mode, List<String> patterns) {}
@@ -180,6 +181,15 @@ public final class StoreConnection implements AutoCloseable {
     /** Returns the settings with which the store was opened; the defaults if they are unknown. */
     public ConcordSettings storeSettings() {
         return storeSettings;
+    }
+
+    /** Follows a write that the {@link MissLog} knows nothing about, and must not blame on another instance. */
+    public void onUntracedWrite() {
+        lastUntracedWrite = now();
+    }
+
+    public long lastUntracedWrite() {
+        return lastUntracedWrite;
     }
 
     /** Returns whether no other session factory can use the store. */

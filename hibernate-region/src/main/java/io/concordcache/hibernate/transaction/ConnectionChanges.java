@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** What some JDBC statements have changed in the cache of one session factory. Its size is bounded. Thread-safe. */
 public final class ConnectionChanges implements ChangeSink {
@@ -17,11 +18,23 @@ public final class ConnectionChanges implements ChangeSink {
     private final Set<LockTarget> keys = ConcurrentHashMap.newKeySet(2);
     private final Set<RoleHandle> roles = ConcurrentHashMap.newKeySet(1);
     private final Set<RoleHandle> inserted = ConcurrentHashMap.newKeySet(1);
+    private final WriteTrace trace = new WriteTrace();
+
+    /** Names the statement whose changes are added next; null if it is unknown. */
+    public void setStatement(@Nullable String sql) {
+        trace.setStatement(sql);
+    }
+
+    WriteTrace trace() {
+        return trace;
+    }
 
     @Override
     public void addKey(RoleHandle role, Bytes key) {
         if (keys.size() < MAX_KEYS || role.region().isTimestamps() || key.equals(role.marker())) {
-            keys.add(new LockTarget(role, key));
+            LockTarget target = new LockTarget(role, key);
+            keys.add(target);
+            trace.add(target);
         } else if (!covers(role, key)) {
             addRole(role);
         }
@@ -29,6 +42,7 @@ public final class ConnectionChanges implements ChangeSink {
 
     @Override
     public void addRole(RoleHandle role) {
+        trace.add(role, RoleLock.ALL);
         if (roles.add(role)) {
             Bytes marker = role.marker();
             keys.removeIf(each -> each.role().equals(role) && !each.key().equals(marker));
@@ -44,6 +58,7 @@ public final class ConnectionChanges implements ChangeSink {
         more.roles.forEach(this::addRole);
         more.keys.forEach(each -> addKey(each.role(), each.key()));
         inserted.addAll(more.inserted);
+        trace.addAll(more.trace);
     }
 
     public boolean isEmpty() {

@@ -24,6 +24,7 @@ public final class ConnectionLock {
 
     private final StoreConnection store;
     private final LockRequest request;
+    private final WriteTrace trace = new WriteTrace();
     private final long beganNanos = System.nanoTime();
     private final long generation;
 
@@ -51,7 +52,14 @@ public final class ConnectionLock {
      */
     public static ConnectionLock acquire(StoreConnection store, ConnectionChanges changes, boolean canUseOutbox) {
         ConnectionLock lock = new ConnectionLock(store, changes.toRequest());
-        lock.acquire(canUseOutbox);
+        lock.trace.addAll(changes.trace());
+        lock.trace.publish();
+        try {
+            lock.acquire(canUseOutbox);
+        } catch (RuntimeException e) {
+            lock.trace.end(store);
+            throw e;
+        }
         return lock;
     }
 
@@ -168,6 +176,7 @@ public final class ConnectionLock {
         } else if (id != null && !isOutcomeUnknown) {
             unlock(id);
         }
+        trace.end(store);
     }
 
     private void unlock(LockId held) {

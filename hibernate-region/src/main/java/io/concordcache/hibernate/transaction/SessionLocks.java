@@ -112,6 +112,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
     private final Precautions precautions = new Precautions();
     private final SessionRows rows;
     private final BulkCleanup cleanup = new BulkCleanup();
+    private final WriteTrace trace = new WriteTrace();
 
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
     /** The spaces for which Hibernate has made the first of its two calls. */
@@ -163,6 +164,10 @@ public final class SessionLocks implements EarlyCommits.Writer {
         return cleanup;
     }
 
+    public WriteTrace trace() {
+        return trace;
+    }
+
     FlushPlan plan() {
         return lock.plan();
     }
@@ -191,6 +196,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         if (purpose == Purpose.WRITE && hasChanged()) {
             // Asked between the statements and the checks, which cannot see a commit that is still in the outbox.
             boolean areChecksValid = store.lease().allowsChecks();
+            trace.publish();
             List<ConflictCheck> failed = lock.acquireOrProceed(allLocks());
             if (!conditional.isEmpty()) {
                 collect(() -> conditional.resolve(areChecksValid ? failed : conditional.checks()));
@@ -287,6 +293,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         collected = locks;
         try {
             locking.run();
+            trace.publish();
             lock.acquireSkippedIfNeeded();
             if (!locks.keys().isEmpty() || !locks.roleLocks().isEmpty()) {
                 lock.acquireOrPostpone(locks);
@@ -386,6 +393,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         LockTarget target = new LockTarget(role, key);
         precautions.onLock();
         transaction.get().addWriter(this);
+        trace.add(target);
         boolean isNew = !isEscalated(role) && items.add(target);
         if (isNew && connection.get().isExposed() && !isFlushingForCommit()) {
             discardFillsSoFar();
@@ -413,10 +421,12 @@ public final class SessionLocks implements EarlyCommits.Writer {
     }
 
     public void lockAll(RoleHandle role, ClearCause cause) {
+        trace.add(role, RoleLock.ALL);
         collect(() -> request(role, roles.addAll(role, cause)));
     }
 
     public void lockPart(RoleHandle role, RoleLock part) {
+        trace.add(role, part);
         collect(() -> request(role, roles.addPart(role, part)));
     }
 
@@ -490,6 +500,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         LockTarget target = LockTarget.ofSpace(timestamps, space);
         precautions.onLock();
         recordWrite();
+        trace.add(target);
         if (spaces.add(target)) {
             requestKey(target);
         }
@@ -615,6 +626,9 @@ public final class SessionLocks implements EarlyCommits.Writer {
 
     /** Releases the locks, and caches the written state if the changes were committed. */
     void complete(boolean successful) {
+        if (lock.needsRelease()) {
+            trace.publish();
+        }
         if (timing == LockTiming.PER_CHANGE && purpose == Purpose.WRITE) {
             connection.get().afterWriteWithoutTransaction();
         }
@@ -695,6 +709,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
 
     private void reset() {
         lock.reset();
+        trace.end(store);
         items.clear();
         batch.reset();
 

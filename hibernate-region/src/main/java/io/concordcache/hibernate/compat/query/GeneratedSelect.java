@@ -33,11 +33,17 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     private final JdbcValuesMappingProducer producer;
     private final SelectAnalysis analysis;
     private final @Nullable String uncacheableValue;
+    private final @Nullable String selectedEntity;
 
     private GeneratedSelect(JdbcValuesMappingProducer producer, Object statement) {
         this.producer = producer;
         analysis = ANALYZER.analyze(statement);
         List<?> results = (List<?>) Coupling.SELECT_RESULTS.get(statement);
+        selectedEntity = results.size() == 1
+                        && results.getFirst() instanceof FetchParent parent
+                        && parent.getReferencedMappingType() instanceof EntityPersister entity
+                ? entity.getRootEntityName()
+                : null;
         if (results.stream().anyMatch(each -> holds(each, AggregateEmbeddableResultGraphNode.class::isInstance))) {
             uncacheableValue =
                     "a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache";
@@ -80,6 +86,13 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     public static @Nullable String uncacheableValueOf(JdbcOperationQuery select) {
         return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated
                 ? generated.uncacheableValue
+                : null;
+    }
+
+    /** Returns the root name of the entity that is all that a statement selects, or null. */
+    public static @Nullable String selectedEntityOf(JdbcOperationQuery select) {
+        return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated
+                ? generated.selectedEntity
                 : null;
     }
 

@@ -82,6 +82,10 @@ public enum Coupling {
             Need.ALWAYS,
             "sql.model.MutationOperation#getTableDetails/0",
             "sql.spi.mutation.MutationOperation#getTableDetails/0"),
+    MUTATION_SQL(
+            Need.ALWAYS,
+            "sql.model.PreparableMutationOperation#getSqlString/0",
+            "sql.spi.mutation.jdbc.PreparableMutationOperation#getSqlString/0"),
     PLAIN_UPDATE(
             Need.ALWAYS, "sql.model.jdbc.JdbcUpdateMutation#new/6", "sql.spi.mutation.jdbc.JdbcUpdateMutation#new/6"),
     BOUND_PARAMETER(Need.ALWAYS, "engine.jdbc.mutation.spi.Binding#getValueDescriptor/0"),

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.compat.statement;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.hibernate.metamodel.mapping.TableDetails;
 import org.hibernate.sql.model.MutationOperationGroup;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ public record Mutation(
             return null;
         }
 
+        /** Returns their texts, or an empty string if they are not known yet. */
+        default String sql() {
+            return "";
+        }
+
         /** Returns false if one may be an upsert. */
         default boolean arePlainUpdates() {
             return false;
@@ -57,6 +63,12 @@ public record Mutation(
         }
         MutationType type = MutationType.valueOf(((Enum<?>) Coupling.MUTATION_TYPE.get(operations)).name());
         return new Mutation(Coupling.MUTATION_TARGET.get(operations), type, tables, instance, statements);
+    }
+
+    /** Returns the SQL, or else its kind and tables. */
+    public String describe() {
+        String sql = statements.sql();
+        return sql.isEmpty() ? type.name().toLowerCase(Locale.ROOT) + " " + String.join(", ", tables) : sql;
     }
 
     public String role() {
