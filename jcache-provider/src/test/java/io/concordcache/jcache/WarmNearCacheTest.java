@@ -326,6 +326,18 @@ class WarmNearCacheTest {
     }
 
     @Test
+    void aClearDoesNotMakeTheNextReadRevalidateOldMisses() {
+        Client client = clients.get(2);
+        client.warm(1);
+        client.readUntilCached(2);
+        client.other.clear();
+
+        assertThat(client.cache.get(0)).isNull();
+        assertThat(client.sentBy(() -> assertThat(client.cache.get(1)).isNull()))
+                .containsKey(READ);
+    }
+
+    @Test
     void valuesThatAreNotReadBackAreNotCached() {
         Client client = clients.get(2);
         client.warm(1);

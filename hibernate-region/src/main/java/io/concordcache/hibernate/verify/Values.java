@@ -32,10 +32,17 @@ final class Values {
             Date.class,
             Calendar.class);
 
+    private static final ClassValue<Boolean> IS_WELL_KNOWN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type.isArray() || WITH_VALUE_EQUALITY.stream().anyMatch(known -> known.isAssignableFrom(type));
+        }
+    };
+
     private Values() {}
 
     static boolean isWellKnown(Object value) {
-        return value.getClass().isArray() || WITH_VALUE_EQUALITY.stream().anyMatch(type -> type.isInstance(value));
+        return value instanceof String || value instanceof Number || IS_WELL_KNOWN.get(value.getClass());
     }
 
     static Match compare(@Nullable Object cached, @Nullable Object loaded) {

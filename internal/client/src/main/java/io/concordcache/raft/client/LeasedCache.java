@@ -95,14 +95,26 @@ final class LeasedCache {
      * are revalidated too. The future yields null if the attempt fails.
      */
     CompletableFuture<@Nullable List<@Nullable Entry>> read(List<Bytes> keys) {
-        List<Bytes> others = keys.stream().anyMatch(key -> map.peek(key) != null)
-                ? view.nextUnverified(MAX_REVALIDATED_KEYS, MAX_REVALIDATED_BYTES)
-                : List.of();
+        List<Bytes> others = keys.stream().anyMatch(key -> map.peek(key) != null) ? nextUnverifiedValues() : List.of();
         return read(
                 others.isEmpty()
                         ? keys
                         : Stream.concat(keys.stream(), others.stream()).toList(),
                 keys.size());
+    }
+
+    /** Drops the unverified misses. Each clear leaves one for every entry, and every later clear would have them all read again. */
+    private List<Bytes> nextUnverifiedValues() {
+        List<Bytes> keys = new ArrayList<>();
+        for (Bytes key : view.nextUnverified(MAX_REVALIDATED_KEYS, MAX_REVALIDATED_BYTES)) {
+            LeasedNearCache.CachedRead<Entry> copy = view.peek(key);
+            if (copy != null && copy.entry() == null) {
+                view.discard(key, copy);
+            } else {
+                keys.add(key);
+            }
+        }
+        return keys;
     }
 
     private CompletableFuture<@Nullable List<@Nullable Entry>> read(List<Bytes> keys, int wanted) {
