@@ -61,7 +61,7 @@ public final class ConcordIntegrator implements Integrator {
             RegionFactorySelector.applications(services)
                     .forEach(application -> application.checkDefaultStore(settings));
         }
-        regions.integrate(metadata, sessionFactory);
+        regions.integrate(metadata, context, sessionFactory);
         MisplacedSettings.find(settings, regions.connection().storeSettings()).ifPresent(LOG::warn);
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CouplingCheck;
 import io.concordcache.hibernate.compat.ServiceDecorators;
 import io.concordcache.hibernate.compat.query.QueryCacheInternals;
+import io.concordcache.hibernate.compat.reflect.CacheAnnotations;
 import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -30,6 +31,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
+import org.hibernate.boot.spi.BootstrapContext;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
@@ -119,7 +121,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         return wrapped == null ? null : wrapped.get();
     }
 
-    void integrate(Metadata metadata, SessionFactoryImplementor factory) {
+    void integrate(Metadata metadata, BootstrapContext bootstrap, SessionFactoryImplementor factory) {
         SessionFactoryCache cache = cacheOf(factory);
         List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
         factory.addObserver(new SessionFactoryObserver() {
@@ -143,7 +145,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                 release(factory.getSessionFactoryOptions(), cache);
             }
         });
-        cache.integrate(metadata, factory);
+        cache.integrate(metadata, new CacheAnnotations(bootstrap), factory);
         ServiceDecorators.adopt(factory);
     }
 

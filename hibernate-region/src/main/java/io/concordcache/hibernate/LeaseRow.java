@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import jakarta.persistence.Cacheable;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -7,6 +8,7 @@ import jakarta.persistence.Table;
 
 /** Maps the table of the outbox lease, so that Hibernate's schema tools create and validate it. Do not move or rename, as with {@link OutboxRow}. */
 @Entity(name = "ConcordLease")
+@Cacheable(false)
 @Table(name = "concord_lease")
 class LeaseRow {
     @Id

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import jakarta.persistence.Cacheable;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not move or rename: the class name is Hibernate's entity name, and names a region if all entities are cached.
  */
 @Entity(name = OutboxRow.ENTITY)
+@Cacheable(false)
 @Table(name = "concord_outbox")
 class OutboxRow {
     static final String ENTITY = "ConcordOutbox";

@@ -56,6 +56,12 @@ final class QuarkusBootstrap implements SessionFactoryServiceRegistryFactory {
         }
         // Quarkus enables them by default, but instances cannot be shared between nodes.
         BootInternals.disableReferenceEntries(options);
+        Map<String, Object> given =
+                registry.requireService(ConfigurationService.class).getSettings();
+        if (!given.containsKey(RegionFactorySelector.QUERY_CACHE) // as with persistence.xml
+                && RegionSettings.isAutomatic(runTimeProperties(given))) {
+            BootInternals.enableQueryCache(options);
+        }
         regions.injectServices(registry);
         return BootInternals.standardRegistryFactory(registry).buildServiceRegistry(factory, options);
     }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
     static final String SECOND_LEVEL_CACHE = "hibernate.cache.use_second_level_cache";
+    static final String QUERY_CACHE = "hibernate.cache.use_query_cache";
     private static final String NO_CACHE = BootInternals.NO_CACHE;
     private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
     private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
@@ -49,7 +50,8 @@ public final class RegionFactorySelector implements ServiceContributor {
         MicroProfileSettings config = MicroProfileSettings.of(settings);
         config.defaults().forEach(settings::putIfAbsent);
         if (QuarkusBootstrap.isQuarkus(builder)) {
-            if ((config.isRequired() || namesStore(settings) || namesConcord(settings)) && !disablesCache(settings)) {
+            boolean isRequested = config.isRequired() || RegionSettings.isAutomatic(settings);
+            if ((isRequested || namesStore(settings) || namesConcord(settings)) && !disablesCache(settings)) {
                 QuarkusBootstrap.install(builder);
             }
             return;
@@ -63,6 +65,9 @@ public final class RegionFactorySelector implements ServiceContributor {
         ConcordStrategies.NAMES.forEach(
                 name -> strategies.registerStrategyImplementor(RegionFactory.class, name, ConcordRegionFactory.class));
         applications(services).forEach(application -> application.addDefaults(settings));
+        if (RegionSettings.isAutomatic(settings) && !disablesCache(settings)) {
+            settings.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());
+        }
         if (lacksStore(settings, services)) {
             applications(services).forEach(application -> application.addTo(settings));
         }
@@ -92,6 +97,9 @@ public final class RegionFactorySelector implements ServiceContributor {
             offerToReplaceJCache(factory, settings, services);
             if (namesConcord(settings)) {
                 applications(services).forEach(application -> application.complete(settings));
+                if (RegionSettings.isAutomatic(settings) && !disablesCache(settings)) {
+                    settings.putIfAbsent(QUERY_CACHE, "true");
+                }
             }
         }
     }
@@ -162,7 +170,7 @@ public final class RegionFactorySelector implements ServiceContributor {
 
     /** Hibernate then refuses to start without a factory. */
     private static boolean requestsCache(Map<String, Object> settings) {
-        return Stream.of(SECOND_LEVEL_CACHE, "hibernate.cache.use_query_cache")
+        return Stream.of(SECOND_LEVEL_CACHE, QUERY_CACHE)
                 .anyMatch(key -> Boolean.parseBoolean(String.valueOf(settings.get(key))));
     }
 

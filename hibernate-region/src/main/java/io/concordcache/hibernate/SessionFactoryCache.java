@@ -20,6 +20,7 @@ import io.concordcache.hibernate.compat.event.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.event.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.event.PersistObserver;
 import io.concordcache.hibernate.compat.event.PostLoadListenerAdapter;
+import io.concordcache.hibernate.compat.reflect.CacheAnnotations;
 import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -30,6 +31,7 @@ import io.concordcache.hibernate.jdbc.FactorySubscriber;
 import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.hibernate.jdbc.Subscriber;
 import io.concordcache.hibernate.mapping.AutoFilters;
+import io.concordcache.hibernate.mapping.AutomaticMapping;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.mapping.Role;
@@ -74,6 +76,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.spi.SessionFactoryOptions;
@@ -120,6 +123,8 @@ final class SessionFactoryCache implements RegionContext {
     private volatile @Nullable LeaseService lease;
     private volatile @Nullable DatabaseCheck check;
     private volatile @Nullable InstanceRegistry registry;
+    private volatile AutomaticMapping automatic = AutomaticMapping.NONE;
+    private final AtomicBoolean hasIgnoredHint = new AtomicBoolean();
     private volatile Set<String> neverAskedRoles = Set.of();
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
@@ -179,14 +184,21 @@ final class SessionFactoryCache implements RegionContext {
             StoreConnection opened = StoreConnection.open(settings);
             // A commit waits for its lock, which is quickest if the leader invalidates the holders of its keys.
             opened.store().preferLeader();
+            if (settings.automatic()) {
+                opened.store().memory().limitEvictableData();
+            }
             connection.complete(opened);
         } catch (RuntimeException | Error e) {
             connection.completeExceptionally(e);
         }
     }
 
-    void integrate(Metadata metadata, SessionFactoryImplementor factory) {
+    void integrate(Metadata metadata, CacheAnnotations annotations, SessionFactoryImplementor factory) {
         sessionFactory = factory;
+        if (settings.automatic()) {
+            automatic = AutomaticMapping.apply(
+                    metadata, factory.getSessionFactoryOptions(), annotations, settings.queryExcludedTables());
+        }
         HitPathCheck.uncacheFailingCollections(metadata).forEach(LOG::warn);
         mapping = new LazyMapping(metadata, factory, settings, traits.replicas());
     }
@@ -210,6 +222,8 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
+        mapping().limitations().queryWarnings().forEach(settings.automatic() ? LOG::debug : LOG::warn);
+        SetupAdvice.checkRoles(this);
         if (settings.verify().isTrial()) {
             LOG.info(
                     "{}verify is 100%: the cache is filled and checked, but all answers come from the database",
@@ -520,6 +534,18 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public CacheMapping mapping() {
         return requireIntegration().get().mapping();
+    }
+
+    @Override
+    public AutomaticMapping automatic() {
+        return automatic;
+    }
+
+    @Override
+    public void onIgnoredHint() {
+        if (!hasIgnoredHint.get() && !hasIgnoredHint.getAndSet(true)) {
+            SetupAdvice.onIgnoredHint(sessionFactory().getServiceRegistry());
+        }
     }
 
     @Override

@@ -13,10 +13,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
-/** Reads the starter's two switches. Spring Boot's own conditions would take {@code on}, {@code yes} or a typo for false. */
+/** Reads the starter's switches. Spring Boot's own conditions would take {@code on}, {@code yes} or a typo for false. */
 final class StarterSwitches {
     private static final String STARTER = "concord.enabled";
     private static final String HIBERNATE = "concord.hibernate.enabled";
+    private static final String AUTOMATIC = "concord.hibernate.automatic";
     private static final String JCACHE_SETTINGS = "org.hibernate.cache.jcache.ConfigSettings";
 
     private StarterSwitches() {}
@@ -26,8 +27,10 @@ final class StarterSwitches {
         return !environment.containsProperty(STARTER) || Boolean.TRUE.equals(read(environment, STARTER));
     }
 
+    /** Automatic caching implies the second-level cache, unless that is switched off. */
     static boolean enablesHibernate(Environment environment) {
-        return Boolean.TRUE.equals(read(environment, HIBERNATE));
+        Boolean isEnabled = read(environment, HIBERNATE);
+        return Boolean.TRUE.equals(isEnabled != null ? isEnabled : read(environment, AUTOMATIC));
     }
 
     /** Returns the name of the switch that keeps the starter from configuring Hibernate, or null. */
@@ -71,6 +74,8 @@ final class StarterSwitches {
                     && environment instanceof ConfigurableEnvironment all
                     && new ConcordProperties(all).namesCluster();
             boolean isOn = enablesHibernate(environment)
+                    || Boolean.TRUE.equals(
+                            Switches.tryParse(String.valueOf(jpa.get(HibernateStoreProperties.PREFIX + "automatic"))))
                     || factory.contains("concord")
                     || HibernateStoreProperties.namesStore(jpa)
                     || environment.containsProperty("concord.hibernate.uri")
@@ -79,7 +84,7 @@ final class StarterSwitches {
         }
     }
 
-    /** Matches if {@code concord.hibernate.enabled} is on. */
+    /** Matches if {@code concord.hibernate.enabled} is on, or implied. */
     static final class OnHibernateEnabled extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -73,7 +73,7 @@ class MetadataTest {
     /** A store is an object, so no property can give it. */
     private void addHibernateSettings() {
         Stream.concat(SettingNames.GLOBAL.stream(), SettingNames.PER_REGION.stream())
-                .filter(key -> !key.equals("store"))
+                .filter(key -> !key.equals("store") && !key.equals("automatic"))
                 .forEach(key -> add(
                         "concord.hibernate." + key,
                         "java.lang.String",
@@ -93,6 +93,12 @@ class MetadataTest {
                 "Whether Hibernate's second-level cache is in the store of the application. If unset, it is there"
                         + " only if Hibernate names Concord's region factory and that store is shared.",
                 null);
+        add(
+                "concord.hibernate.automatic",
+                "java.lang.Boolean",
+                "Whether Hibernate caches entities, collections and recurring queries without annotations or hints. It"
+                        + " implies concord.hibernate.enabled and the query cache.",
+                "false");
         add(
                 "concord.hibernate",
                 "java.util.Map<java.lang.String,java.lang.String>",

@@ -413,6 +413,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!isCacheable(key)) {
             context()
                     .warnOnce(
+                            role,
                             role.name()
                                     + " is read from the database, because Hibernate cannot make a cache key of its identifier. That must be Serializable, and refer only to primary keys");
             return false;

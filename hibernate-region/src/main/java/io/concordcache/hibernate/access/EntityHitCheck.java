@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.event.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.event.PersistObserver;
 import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -41,6 +42,7 @@ final class EntityHitCheck {
                 && entity.getIdentifierMapping().isVirtual()
                 && entity.isInstance(id)) {
             context.warnOnce(
+                    new Role(Role.Kind.ENTITY, entity.getRootEntityName()),
                     "A find of " + entity.getRootEntityName()
                             + " reads the database, because the entity is its own identifier, which a hit would not fill. Use @IdClass or @EmbeddedId");
             return false;

@@ -102,6 +102,7 @@ record LoadWriter(
                 && HiddenReferences.inLoad(cached, session).mayExist(role, value)) {
             region.context()
                     .warnOnce(
+                            role,
                             role.name()
                                     + " is read from the database where a missing row may have left a reference null or an element out. To cache it, add a validated foreign key");
             return null;

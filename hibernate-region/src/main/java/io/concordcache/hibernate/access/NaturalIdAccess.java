@@ -103,6 +103,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
             if (known) {
                 context()
                         .warnOnce(
+                                role(),
                                 "The natural id of " + role().name()
                                         + " is read from the database, because the cache cannot tell the column from the value of a user type. Use a converter");
             }

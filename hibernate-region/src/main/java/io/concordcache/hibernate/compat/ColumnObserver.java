@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.hibernate.compat.query.CacheableExecution;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Proxies;
@@ -40,8 +41,8 @@ final class ColumnObserver {
                     if (consumer.canResultsBeCached()) {
                         reportInput(arguments, execution, listener);
                     }
-                    arguments[last] =
-                            decorate(consumer, (type, value) -> listener.onMutableColumn(execution, type, value));
+                    arguments[last] = decorate(
+                            consumer, execution, (type, value) -> listener.onMutableColumn(execution, type, value));
                 } else if (listener != null && method.isDefault()) { // which adds the consumer
                     return InvocationHandler.invokeDefault(proxy, method, arguments);
                 }
@@ -68,11 +69,18 @@ final class ColumnObserver {
         void accept(@Nullable JdbcMapping type, Object value);
     }
 
-    private static Object decorate(ResultsConsumer<?, ?> consumer, ColumnListener listener) {
+    private static Object decorate(
+            ResultsConsumer<?, ?> consumer, ExecutionContext execution, ColumnListener listener) {
         return Proxies.of(ResultsConsumer.class, consumer, (method, arguments, invocation) -> {
-            if (arguments != null
-                    && Coupling.RESULT_PUTS.isMemberOf(arguments[0])
-                    && Coupling.RESULT_PUTS.getOrNull(arguments[0]) != null) {
+            if (arguments == null) {
+                return invocation.proceed();
+            }
+            boolean isHit = !Coupling.RESULT_PUTS.isMemberOf(arguments[0]);
+            boolean isPut = !isHit && Coupling.RESULT_PUTS.getOrNull(arguments[0]) != null;
+            if (execution instanceof CacheableExecution implied && (isHit || isPut)) {
+                implied.setOutcome(isHit ? CacheableExecution.Outcome.HIT : CacheableExecution.Outcome.MISS);
+            }
+            if (isPut) {
                 Object[] columns = (Object[]) Coupling.RESULT_SELECTIONS.get(arguments[0]);
                 for (int i = 0; i < columns.length; i++) {
                     if (columns[i] != null && !isImmutable(columns[i])) {

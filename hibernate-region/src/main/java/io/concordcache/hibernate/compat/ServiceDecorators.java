@@ -230,7 +230,7 @@ public final class ServiceDecorators {
                         ConnectionObserver.onCursorOpened(context.getSession());
                         listener.onCursorOpened(context, statement, parameters);
                     } else {
-                        listener.onResult(context, statement, result);
+                        listener.onResult(context, statement, parameters, result);
                         if (isSelect) {
                             AbsentTargets.repairAfter(context);
                         }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.hibernate.cache.CacheException;
 
@@ -36,7 +37,8 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
         known.addAll(SettingNames.PER_REGION);
         Map<String, String> values = new TreeMap<>();
         try {
-            MicroProfileConfig.rejectUnreadFile(applicationClassLoader(), PREFIX, ENABLED::equals);
+            MicroProfileConfig.rejectUnreadFile(
+                    applicationClassLoader(), PREFIX, Set.of(ENABLED, SettingNames.AUTOMATIC)::contains);
             MicroProfileConfig.read(applicationClassLoader(), PREFIX, known)
                     .forEach((key, property) -> values.put(key, property.value().strip()));
             Duration lag = ReplicaLagSetting.read(applicationClassLoader());
@@ -54,7 +56,8 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
         }
         Map<String, String> defaults = new TreeMap<>();
         values.forEach((key, value) -> defaults.put(RegionSettings.PREFIX + key, value));
-        return new MicroProfileSettings(unit, enabled != null, defaults);
+        boolean isAutomatic = RegionSettings.isAutomatic(Map.copyOf(defaults));
+        return new MicroProfileSettings(unit, enabled != null || isAutomatic, defaults);
     }
 
     private static boolean parseEnabled(String text) {

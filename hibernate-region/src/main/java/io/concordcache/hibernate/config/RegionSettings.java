@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.config;
 
 import static io.concordcache.hibernate.config.SettingNames.ALLOW;
+import static io.concordcache.hibernate.config.SettingNames.AUTOMATIC;
 import static io.concordcache.hibernate.config.SettingNames.AWAIT_UNLOCK;
 import static io.concordcache.hibernate.config.SettingNames.DATABASE;
 import static io.concordcache.hibernate.config.SettingNames.FILTER;
@@ -65,6 +66,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parsed {@code hibernate.cache.concord.*} settings of one session factory. Unknown settings are rejected.
  *
+ * @param automatic whether entities, collections, natural ids and recurring queries are cached without annotations or hints; false by default
  * @param uri the store's URI: {@code concord:local} (the default) for a single node, {@code concord:local?members=…}
  *     for a cluster member, {@code concord://host:port,…} for a client, or {@code concord:file:…}. A JCache manager
  *     with the same URI shares the store
@@ -89,7 +91,8 @@ import org.jspecify.annotations.Nullable;
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
  * @param visibility the handling of isolation levels, read replicas, triggers and row-level security
- * @param queryExcludedTables the normalized names of tables whose queries are never served from the cache, and whose changes therefore lock no query space
+ * @param queryExcludedTables the normalized names of tables whose queries are never served from the cache, and whose changes therefore lock no query space.
+ *     Automatic caching also leaves out the roles that read them
  * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
  *     rolling upgrade that enables caching for existing entities
  * @param transactional how to treat the access type {@code TRANSACTIONAL}, which a replicated cache cannot provide
@@ -99,6 +102,7 @@ import org.jspecify.annotations.Nullable;
  * @param inherited the caches of a replaced region factory; null if there is none
  */
 public record RegionSettings(
+        boolean automatic,
         URI uri,
         boolean hasExplicitUri,
         @Nullable CacheStore store,
@@ -187,6 +191,7 @@ public record RegionSettings(
             }
         });
         RegionSettings settings = new RegionSettings(
+                isAutomatic(all),
                 parse(ours, URI_KEY, URI.create("concord:local"), URI::create, "a URI such as concord:local"),
                 ours.get(URI_KEY) != null,
                 store(ours.get(STORE)),
@@ -272,6 +277,12 @@ public record RegionSettings(
                     + ", whose renewals read the outbox; remove it");
         }
         return mode;
+    }
+
+    /** Returns whether the properties switch automatic caching on. Validates only that setting. */
+    public static boolean isAutomatic(Map<String, Object> all) {
+        Object value = Objects.requireNonNullElse(all.get(PREFIX + AUTOMATIC), false);
+        return parse(Map.of(AUTOMATIC, value), AUTOMATIC, false, Switches::parse, "true or false");
     }
 
     /** Returns whether the properties switch the outbox lease on. Validates only that setting. */

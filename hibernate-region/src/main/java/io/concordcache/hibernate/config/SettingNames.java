@@ -4,6 +4,7 @@ import java.util.List;
 
 /** The names of the second-level cache's settings, without their prefix. Usable without Hibernate on the class path. */
 public final class SettingNames {
+    static final String AUTOMATIC = "automatic";
     static final String URI_KEY = "uri";
     static final String STORE = "store";
     static final String MISSING_REGION = "missing-region";
@@ -37,6 +38,7 @@ public final class SettingNames {
 
     /** The settings of a session factory. */
     public static final List<String> GLOBAL = List.of(
+            AUTOMATIC,
             URI_KEY,
             STORE,
             MISSING_REGION,

@@ -105,21 +105,29 @@ public final class HitPathCheck {
     public static List<String> uncacheFailingCollections(Metadata metadata) {
         List<String> warnings = new ArrayList<>();
         for (Collection each : metadata.getCollectionBindings()) {
-            if (each.getCacheConcurrencyStrategy() != null
-                    && Stream.concat(Stream.of(each.getElement()), Bindings.values(each))
-                            .flatMap(value -> Bindings.basicValues(metadata, value))
-                            .anyMatch(HitPathCheck::failsToDisassemble)) {
+            String problem = each.getCacheConcurrencyStrategy() == null ? null : problemOf(each, metadata);
+            if (problem != null) {
                 each.setCacheConcurrencyStrategy(null);
-                warnings.add(
-                        each.getRole()
-                                + " is read from the database, because Hibernate cannot put its elements into a cache. They must be Serializable, and no LOB locators");
-            } else if (each.getCacheConcurrencyStrategy() != null
-                    && Bindings.values(each).flatMap(Bindings::leaves).anyMatch(CacheRestrictions::restrictsTarget)) {
-                each.setCacheConcurrencyStrategy(null);
-                warnings.add(each.getRole() + " is read from the database, because " + RESTRICTS_TARGET);
+                warnings.add(each.getRole() + " is read from the database, because " + problem);
             }
         }
         return warnings;
+    }
+
+    /** Returns why a collection must not be cached, and the remedy; or null. */
+    static @Nullable String problemOf(Collection collection, Metadata metadata) {
+        if (failsToDisassemble(
+                metadata, Stream.concat(Stream.of(collection.getElement()), Bindings.values(collection)))) {
+            return "Hibernate cannot put its elements into a cache. They must be Serializable, and no LOB locators";
+        }
+        return Bindings.values(collection).flatMap(Bindings::leaves).anyMatch(CacheRestrictions::restrictsTarget)
+                ? RESTRICTS_TARGET
+                : null;
+    }
+
+    static boolean failsToDisassemble(Metadata metadata, Stream<Value> values) {
+        return values.flatMap(value -> Bindings.basicValues(metadata, value))
+                .anyMatch(HitPathCheck::failsToDisassemble);
     }
 
     private static boolean failsToDisassemble(BasicValue value) {

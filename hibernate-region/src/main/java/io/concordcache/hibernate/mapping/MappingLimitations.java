@@ -56,6 +56,8 @@ public final class MappingLimitations {
 
     private final Set<String> textKeyTables = new HashSet<>();
     private final Set<String> warnings = new TreeSet<>();
+    private final Set<String> queryWarnings = new TreeSet<>();
+    private final Set<Role> withWarnings = new HashSet<>();
     private final Set<Role> bypassedRoles = new HashSet<>();
     private final Set<String> bypassedTables = new HashSet<>();
 
@@ -98,7 +100,7 @@ public final class MappingLimitations {
                         warnings.add("The entity of " + name + " is read from the database, because " + problem);
                     }
                     Bindings.leaves(property.getValue())
-                            .forEach(value -> checkAttribute(name, value, metadata, options));
+                            .forEach(value -> checkAttribute(role, name, value, metadata, options));
                 }
             }
         });
@@ -124,7 +126,7 @@ public final class MappingLimitations {
                         && (key.getNotFoundAction() != null || (key.isNullable() && hasLoadFilter(key, metadata))));
         if (mayDangle || isPolymorphic(value)) {
             Bindings.tables(owner).map(Bindings::name).forEach(bypassedTables::add);
-            warnings.add("Hibernate cannot read " + name
+            queryWarnings.add("Hibernate cannot read " + name
                     + " from the query cache, so queries on its table go to the database. To cache them, "
                     + (mayDangle
                             ? "make its column NOT NULL, without @NotFound"
@@ -183,9 +185,10 @@ public final class MappingLimitations {
                 : IGNORES_CASE.matcher(type).find();
     }
 
-    private void checkAttribute(String name, Value value, Metadata metadata, SessionFactoryOptions options) {
+    private void checkAttribute(Role role, String name, Value value, Metadata metadata, SessionFactoryOptions options) {
         if (hasType(value, Clob.class) || hasType(value, Blob.class)) {
-            warnings.add(
+            warn(
+                    role,
                     name
                             + " is a LOB locator, which Hibernate cannot cache, so its entity is read from the database unless it is fetched lazily. Use String or byte[]");
         }
@@ -193,7 +196,8 @@ public final class MappingLimitations {
                 && key.isLazy()
                 && !key.isReferenceToPrimaryKey()
                 && key.getNotFoundAction() == null) {
-            warnings.add(
+            warn(
+                    role,
                     name
                             + " is lazy and refers to a unique key. Hibernate may load it at once on a miss, but leaves a proxy on a hit. Map it as eager if you rely on the former");
         }
@@ -207,17 +211,25 @@ public final class MappingLimitations {
         if (reference instanceof ManyToOne key
                 && key.getNotFoundAction() == null
                 && !Bindings.restrictions(target).isEmpty()) {
-            warnings.add(
+            warn(
+                    role,
                     name
                             + " may refer to a hidden row. With batch fetching, Hibernate then gives a cached entity a broken proxy. Add @NotFound, disable batch fetching, or do not cache the entity");
         } else if (target.hasSubclasses() && target.isLazy() && !target.isConcreteProxy()) {
-            warnings.add(
+            warn(
+                    role,
                     name
                             + " is eager, but with batch fetching Hibernate gives a cached entity a proxy, which is no instance of the target's subclass. Use @ConcreteProxy or Hibernate.unproxy");
         } else if (target.isLazy()) {
-            warnings.add(
+            warn(
+                    role,
                     "With batch fetching, Hibernate may make the eager references of cached entities proxies. Use their getters, not their fields");
         }
+    }
+
+    private void warn(Role role, String message) {
+        withWarnings.add(role);
+        warnings.add(message);
     }
 
     private static boolean hasType(Value value, Class<?> type) {
@@ -234,6 +246,16 @@ public final class MappingLimitations {
     /** Returns messages that name the attribute and the remedy. */
     public List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Returns the same for the query cache. */
+    public List<String> queryWarnings() {
+        return List.copyOf(queryWarnings);
+    }
+
+    /** Returns whether a cached role is read from the database, or its hits can differ from its loads. */
+    boolean hasWarning(Role role) {
+        return withWarnings.contains(role) || isBypassed(role);
     }
 
     /** Returns whether the mapping alone suggests that any number of keys may denote one row. */

@@ -214,6 +214,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         boolean hasChanges = TransactionSync.of(session).pending().exist();
         if (query == null
+                || QueryCacheInternals.rowCount(value) > query.maxCachedRows()
                 || bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
                 || TransactionSync.of(session).loadTimestamp() == Stamp.ZERO

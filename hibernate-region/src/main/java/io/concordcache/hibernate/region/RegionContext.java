@@ -5,6 +5,7 @@ import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.RewrittenTables;
+import io.concordcache.hibernate.mapping.AutomaticMapping;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -36,6 +37,8 @@ public interface RegionContext {
 
     CacheMapping mapping();
 
+    AutomaticMapping automatic();
+
     /** Returns the keys of a cached role. */
     RoleHandle handleOf(Role role);
 
@@ -66,6 +69,16 @@ public interface RegionContext {
 
     /** Logs a message once for the session factory. Its text must not depend on data. */
     void warnOnce(String message);
+
+    /** The same for a limitation of a role, unless only automatic caching has asked for that role. */
+    default void warnOnce(Role role, String message) {
+        if (!automatic().roles().contains(role)) {
+            warnOnce(message);
+        }
+    }
+
+    /** Is called for each cacheable query while the query cache is off. */
+    void onIgnoredHint();
 
     /** Precedes a read. Notices a tenant that the application has selected on the session's connection. */
     default void checkTenant(SharedSessionContractImplementor session) {

@@ -85,8 +85,10 @@ public final class ClearReport {
                 && mapping.signature(role) != null
                 && !context.database().visibility().isKnownToDiffer(role)) {
             reasons.merge(role, cause.missReason(), (one, other) -> one == other ? one : MissReason.CLEARED);
-            roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
-                    .add(role.label());
+            if (!context.automatic().roles().contains(role)) {
+                roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
+                        .add(role.label());
+            }
         }
     }
 

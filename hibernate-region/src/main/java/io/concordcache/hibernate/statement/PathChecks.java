@@ -48,6 +48,7 @@ final class PathChecks {
         if (!locks.isDeferred()) {
             context.cache()
                     .warnOnce(
+                            reader.role(),
                             "A delete in a stateless session, or outside the session's own transaction, clears all cached entries of "
                                     + reader.role().label() + ", because it cascades through " + table
                                     + ". If that is frequent, use an ordinary session");

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.connection.DeclaredCall;
 import io.concordcache.hibernate.compat.jdbc.ExecutionListener;
 import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.jdbc.Parameters;
+import io.concordcache.hibernate.compat.query.CacheableExecution;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.query.SelectShape;
@@ -64,6 +65,7 @@ public final class StatementInvalidator implements StatementListener {
     private final OwnEntryLocker ownEntries;
     private final RowSelector selector;
     private final StatementUnlockWaits unlockWaits;
+    private final @Nullable AutomaticQueries automatic;
     private final Consumer<Readers> lateViews = this::clearLateViews;
     private volatile @Nullable KnownCascades cascades;
 
@@ -76,6 +78,7 @@ public final class StatementInvalidator implements StatementListener {
         ownEntries = new OwnEntryLocker(context);
         selector = new RowSelector(context::database);
         unlockWaits = new StatementUnlockWaits(context);
+        automatic = context.settings().automatic() ? new AutomaticQueries(context) : null;
     }
 
     @Override
@@ -254,6 +257,10 @@ public final class StatementInvalidator implements StatementListener {
 
     private Runnable beforeQuery(
             ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters) {
+        if (Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
+                && !context.sessionFactory().getSessionFactoryOptions().isQueryCacheEnabled()) {
+            context.onIgnoredHint();
+        }
         context.checkTenant(execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         long timestamp = unlockWaits.beforeQuery(execution, query);
@@ -287,7 +294,14 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
+    public void onResult(
+            ExecutionContext execution,
+            JdbcOperationQuery statement,
+            @Nullable JdbcParameterBindings parameters,
+            @Nullable Object result) {
+        if (automatic != null) {
+            automatic.onResult(execution, statement, parameters, result);
+        }
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         if (transaction.reads().hasQueriedDatabase()) {
             SharedSessionContractImplementor session = execution.getSession();
@@ -311,7 +325,7 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public boolean admitsWithoutHint(
             ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters) {
-        return false;
+        return automatic != null && automatic.admits(execution, select, parameters);
     }
 
     @Override
@@ -319,6 +333,9 @@ public final class StatementInvalidator implements StatementListener {
         SessionReads.Query query =
                 TransactionSync.of(execution.getSession()).reads().query();
         if (query != null) {
+            if (execution instanceof CacheableExecution) {
+                query.setMaxCachedRows(CacheableExecution.MAX_ROWS);
+            }
             query.setKey(context.keys().ofQuery(input, context.settings().namespace(), execution.getSession()));
         }
     }

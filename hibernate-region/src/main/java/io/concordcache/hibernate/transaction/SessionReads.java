@@ -49,6 +49,7 @@ public final class SessionReads {
         private @Nullable ColumnSnapshots snapshots;
         private MissReason staleReason = MissReason.OUTDATED;
         private boolean isResultOmitted;
+        private int maxCachedRows = Integer.MAX_VALUE;
         private @Nullable Bytes key;
         private boolean hasUsedConnection;
 
@@ -154,6 +155,15 @@ public final class SessionReads {
 
         public boolean isResultOmitted() {
             return isResultOmitted;
+        }
+
+        /** Returns the number of rows above which the result stays out of the cache. */
+        public int maxCachedRows() {
+            return maxCachedRows;
+        }
+
+        public void setMaxCachedRows(int rows) {
+            maxCachedRows = rows;
         }
 
         /** Returns the key of its cached result. Null if it is not cacheable, or a parameter has no reliable bytes. */

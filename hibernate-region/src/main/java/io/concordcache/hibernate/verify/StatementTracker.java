@@ -74,8 +74,12 @@ public final class StatementTracker implements StatementListener {
     }
 
     @Override
-    public void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {
-        next.onResult(execution, statement, result);
+    public void onResult(
+            ExecutionContext execution,
+            JdbcOperationQuery statement,
+            @Nullable JdbcParameterBindings parameters,
+            @Nullable Object result) {
+        next.onResult(execution, statement, parameters, result);
         verifier.afterStatement(execution, result);
     }
 }

@@ -19,8 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The execution of a select, with options that make Hibernate use the query cache. */
 public final class CacheableExecution implements ExecutionContext {
+    /** A result with more rows is cached only with a hint. */
+    public static final int MAX_ROWS = 1_000;
+
+    /** What the query cache has done for an execution. */
+    public enum Outcome {
+        HIT,
+        MISS,
+        /** The database has answered, and the cache mode forbids a put. */
+        BYPASSED
+    }
+
     private final ExecutionContext target;
     private final QueryOptions options;
+    private Outcome outcome = Outcome.BYPASSED;
 
     /**
      * Wraps an execution.
@@ -37,6 +49,14 @@ public final class CacheableExecution implements ExecutionContext {
     public static boolean isOfQuery(ExecutionContext execution) {
         return (execution instanceof CacheableExecution wrapped ? wrapped.target : execution)
                 instanceof SqmJdbcExecutionContextAdapter;
+    }
+
+    public Outcome outcome() {
+        return outcome;
+    }
+
+    public void setOutcome(Outcome outcome) {
+        this.outcome = outcome;
     }
 
     private static final class Options extends DelegatingQueryOptions {
@@ -100,9 +120,10 @@ public final class CacheableExecution implements ExecutionContext {
         return target.getLoadQueryInfluencers();
     }
 
+    /** Hibernate needs them only for its own key, which the cache ignores, and fails on an argument that is not {@code Serializable}. */
     @Override
     public QueryParameterBindings getQueryParameterBindings() {
-        return target.getQueryParameterBindings();
+        return QueryParameterBindings.empty();
     }
 
     @Override

@@ -48,6 +48,15 @@ public final class QueryCacheInternals {
         return Coupling.RESULT_ROWS.isMemberOf(value) ? (List<Object>) Coupling.RESULT_ROWS.get(value) : null;
     }
 
+    /** Returns how many of a result's items are rows. They may follow column metadata, and a count follows them. */
+    public static int rowCount(Object value) {
+        List<Object> items = rows(value);
+        if (items == null || items.isEmpty()) {
+            return 0;
+        }
+        return items.size() - (items.getFirst() instanceof CachedJdbcValuesMetadata ? 2 : 1);
+    }
+
     /** Returns the caching timestamp of the transaction that loaded a result. */
     public static long timestamp(Object result) {
         return (Long) Coupling.RESULT_TIMESTAMP.get(result);

@@ -46,6 +46,10 @@ public final class BootInternals {
         ((SessionFactoryOptionsBuilder) options).allowDirectReferenceCacheEntries(false);
     }
 
+    public static void enableQueryCache(SessionFactoryOptions options) {
+        ((SessionFactoryOptionsBuilder) options).enableQueryCacheSupport(true);
+    }
+
     public static SessionFactoryServiceRegistryFactory standardRegistryFactory(ServiceRegistryImplementor registry) {
         return new SessionFactoryServiceRegistryFactoryImpl(registry);
     }

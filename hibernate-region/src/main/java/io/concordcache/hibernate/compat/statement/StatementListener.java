@@ -47,5 +47,9 @@ public interface StatementListener {
             ExecutionContext execution, JdbcOperationQuery query, @Nullable JdbcParameterBindings parameters);
 
     /** Follows a statement that has succeeded, and what {@link #beforeStatement} has returned. */
-    default void onResult(ExecutionContext execution, JdbcOperationQuery statement, @Nullable Object result) {}
+    default void onResult(
+            ExecutionContext execution,
+            JdbcOperationQuery statement,
+            @Nullable JdbcParameterBindings parameters,
+            @Nullable Object result) {}
 }

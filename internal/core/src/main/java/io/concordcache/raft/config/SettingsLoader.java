@@ -126,7 +126,7 @@ public final class SettingsLoader {
                     if (key.startsWith(HIBERNATE)
                             || variable.equals(
                                     MicroProfileConfig.variable(ReplicaLagSetting.PROPERTY))) { // read by the adapters
-                        if (key.equals("hibernate.enabled")
+                        if ((key.equals("hibernate.enabled") || key.equals("hibernate.automatic"))
                                 && Boolean.TRUE.equals(Switches.tryParse(property.value()))
                                 && application.getResource(REGION_FACTORY) == null) {
                             throw new ConfigurationException(property.name() + " (" + property.origin()

@@ -23,6 +23,10 @@ public final class MemoryBudget implements AutoCloseable {
 
     private static final long MIN_BYTES = 4 << 20;
     private static final double CLIENT_DEFAULT = 0.2;
+
+    /** The default of a member after {@link #limitEvictableData}, besides what cannot be evicted. */
+    private static final double EVICTABLE_DEFAULT = 0.2;
+
     private static final double DATA_SHARE = 0.85;
     private static final double BUFFER_SHARE = 0.10;
 
@@ -59,6 +63,7 @@ public final class MemoryBudget implements AutoCloseable {
     private final LongAdder refusedWrites = new LongAdder();
     private final LongAdder eventGaps = new LongAdder();
     private volatile Supplier<DataSize> data = () -> DataSize.EMPTY;
+    private volatile boolean limitsEvictableData;
 
     MemoryBudget(MemoryLimit limit, boolean isMember, long heapBytes) {
         this.isMember = isMember;
@@ -115,6 +120,24 @@ public final class MemoryBudget implements AutoCloseable {
      * equal share.
      */
     public long maxBytes() {
+        long share = shareOfConfigured();
+        if (!limitsEvictableData) {
+            return share;
+        }
+        DataSize size = data.get();
+        double unevictable = (size.heapBytes() - size.evictableBytes()) / DATA_SHARE;
+        return Math.min(share, (long) (heapBytes * EVICTABLE_DEFAULT + unevictable));
+    }
+
+    /**
+     * Lowers a member's default budget for good, for an application that caches whatever it reads. Data that cannot be evicted may still
+     * grow as before. A configured budget stays as it is.
+     */
+    public void limitEvictableData() {
+        limitsEvictableData = isDefault && isMember;
+    }
+
+    private long shareOfConfigured() {
         if (!isDefault || SHARING_THE_DEFAULT.size() < 2) {
             return configuredBytes;
         }

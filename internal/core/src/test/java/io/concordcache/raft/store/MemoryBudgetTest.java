@@ -65,6 +65,23 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void theLimitOnEvictableDataSparesOtherDataAndAConfiguredBudget() {
+        long heap = 100 << 20;
+        MemoryBudget budget = new MemoryBudget(MemoryLimit.AUTO, true, heap);
+        long pinned = heap / 3;
+        budget.limitEvictableData();
+        budget.trackData(() -> new MemoryBudget.DataSize(heap / 2, 0, heap / 2));
+        assertThat(budget.maxBytes()).isLessThanOrEqualTo(heap / 5);
+
+        MemoryBudget configured = new MemoryBudget(MemoryLimit.ofPercent(50), true, heap);
+        configured.limitEvictableData();
+        assertThat(configured.maxBytes()).isEqualTo(heap / 2);
+
+        budget.trackData(() -> new MemoryBudget.DataSize(pinned, 0, 0));
+        assertThat(budget.dataLimit()).isGreaterThan(pinned + heap / 10);
+    }
+
+    @Test
     void aShareBelowTheSmallestBudgetIsRefusedAtTheStart() {
         assertThatThrownBy(() -> new MemoryBudget(MemoryLimit.ofPercent(1), true, 192 << 20))
                 .isInstanceOf(StartException.class)
