@@ -55,6 +55,11 @@ final class FetchTree {
         return !isPlan && parts.isEmpty();
     }
 
+    /** Returns whether nothing below the part is joined or omitted. */
+    boolean isLeaf() {
+        return this != OMITTED && parts.values().stream().allMatch(each -> isPlan && !each.isPlan && each != OMITTED);
+    }
+
     boolean contains(ModelPart part) {
         return !isEmpty() && parts.containsKey(part.getPartName());
     }

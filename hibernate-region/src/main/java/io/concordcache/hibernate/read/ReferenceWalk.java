@@ -84,6 +84,9 @@ final class ReferenceWalk {
     /** Null until a separately loaded association needs SQL. */
     private @Nullable SeparateLoads separateLoads;
 
+    /** Null until the walk meets an inverse one-to-one. */
+    private @Nullable OneToOneTargets oneToOnes;
+
     /** Null unless the walk starts at the value of one entity. */
     private @Nullable EntityPersister rootEntity;
 
@@ -164,7 +167,7 @@ final class ReferenceWalk {
         if (hasTooManyElements) {
             return MissReason.TOO_MANY_ELEMENTS;
         }
-        if (needsUncached) {
+        if (needsUncached || (oneToOnes != null && oneToOnes.hasUncached())) {
             return MissReason.BYPASSED_UNCACHED_ASSOCIATION;
         }
         return isIsolated ? MissReason.BYPASSED_ISOLATION : general;
@@ -192,6 +195,9 @@ final class ReferenceWalk {
         }
         Object id = reference.id();
         EntityPersister entity = reference.entity();
+        if (id == null && isCachedSelect(reference)) {
+            return;
+        }
         if (id == null
                 || (reference.fetches().isRequired()
                         && entity != null
@@ -218,6 +224,17 @@ final class ReferenceWalk {
                         reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()), owner));
             }
         }
+    }
+
+    /** Returns whether the query cache is expected to answer the select of an inverse one-to-one. */
+    private boolean isCachedSelect(Reference reference) {
+        if (!OneToOneTargets.isInverse(reference) || isUnconstrained(reference)) {
+            return false;
+        }
+        if (oneToOnes == null) {
+            oneToOnes = new OneToOneTargets(session);
+        }
+        return oneToOnes.isHit(reference);
     }
 
     /** The statement of a {@code find} would notice that the row of an instance in the session has been deleted. */
@@ -314,6 +331,9 @@ final class ReferenceWalk {
     }
 
     private void countLoad(Target target) {
+        if (isCachedSelect(target.reference)) {
+            return; // its row is probably missing, or a miss of the owner would have cached it
+        }
         collectionCosts.computeIfPresent(target.key, (key, cost) -> cost + 1);
         count(1, target.reference, target.owner);
     }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.query.CacheableExecution;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.LoaderContents;
 import io.concordcache.hibernate.compat.query.QueryInput;
@@ -113,8 +114,11 @@ public final class KeyedLoads {
                         || context.mapping().limitations().isBypassedSpace(table));
     }
 
-    /** Follows a loader's select that the database has answered. */
-    public void onSelect(ExecutionContext execution, JdbcOperationQuery select, @Nullable Object result) {
+    /** Follows a loader's select that has succeeded. */
+    public void onResult(ExecutionContext execution, JdbcOperationQuery select, @Nullable Object result) {
+        if (execution instanceof CacheableExecution admitted && admitted.outcome() == CacheableExecution.Outcome.HIT) {
+            return;
+        }
         SessionReads reads = TransactionSync.of(execution.getSession()).reads();
         if (execution.getEntityUniqueKey() != null) {
             if (reads.query() == null || reads.load() != null) { // else a query's own rows have asked for it

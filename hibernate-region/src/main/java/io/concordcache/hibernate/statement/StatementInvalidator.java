@@ -28,6 +28,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.mapping.ViewGraph;
+import io.concordcache.hibernate.region.KeyedLoads;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
@@ -302,6 +303,9 @@ public final class StatementInvalidator implements StatementListener {
         if (automatic != null) {
             automatic.onResult(execution, statement, parameters, result);
         }
+        if (keyedLoadsOf(execution, statement) instanceof KeyedLoads loads) {
+            loads.onResult(execution, statement, result);
+        }
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         if (transaction.reads().hasQueriedDatabase()) {
             SharedSessionContractImplementor session = execution.getSession();
@@ -325,7 +329,17 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public boolean admitsWithoutHint(
             ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters) {
+        if (keyedLoadsOf(execution, select) instanceof KeyedLoads loads) {
+            return loads.admits(execution, select);
+        }
         return automatic != null && automatic.admits(execution, select, parameters);
+    }
+
+    /** Returns null unless the statement is a loader's, and the query cache is on. */
+    private static @Nullable KeyedLoads keyedLoadsOf(ExecutionContext execution, JdbcOperationQuery statement) {
+        return GeneratedSelect.isLoader(statement, execution)
+                ? TimestampsRegionImpl.keyedLoadsOf(execution.getSession().getFactory())
+                : null;
     }
 
     @Override

@@ -100,9 +100,10 @@ public final class CacheableExecution implements ExecutionContext {
         return options;
     }
 
+    /** Keeps a loader out of the queries that Hibernate's statistics list. */
     @Override
-    public String getQueryIdentifier(String sql) {
-        return target.getQueryIdentifier(sql);
+    public @Nullable String getQueryIdentifier(String sql) {
+        return isOfQuery(target) ? target.getQueryIdentifier(sql) : null;
     }
 
     @Override

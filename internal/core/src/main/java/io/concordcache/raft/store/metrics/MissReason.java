@@ -89,7 +89,7 @@ public enum MissReason {
     /** A hit would cost more SQL than a miss, as when the elements of a collection have no entries now. */
     BYPASSED_COST,
     BYPASSED_UNCACHED_ASSOCIATION(
-            "A hit would need SQL for associated data that is not cacheable. Also cache the elements, the eager associations, and what an entity graph fetches."),
+            "A hit would need SQL for associated data that is not cacheable. Also cache the elements, the eager associations, and what an entity graph fetches. An inverse one-to-one also needs hibernate.cache.use_query_cache=true."),
     /** Hibernate would mishandle a hit. The causes have no remedy in common, and some cost no SQL. */
     BYPASSED_UNSAFE_HIT,
     BYPASSED_EXCLUDED_TABLE(

@@ -1,0 +1,66 @@
+package io.concordcache.hibernate.read;
+
+import io.concordcache.hibernate.compat.query.FetchPlans;
+import io.concordcache.hibernate.compat.reflect.ModelInternals;
+import io.concordcache.hibernate.region.KeyedLoads;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.value.Bytes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+
+/** Predicts for one walk whether the query cache will answer the selects of inverse one-to-ones, whose owners' state does not name their targets. */
+final class OneToOneTargets {
+    private final SharedSessionContractImplementor session;
+    private final Map<EntityPersister, Boolean> predictions = new HashMap<>(4);
+    private boolean hasUncached;
+
+    OneToOneTargets(SharedSessionContractImplementor session) {
+        this.session = session;
+    }
+
+    /** Returns whether Hibernate finds the target by its foreign key, or by the owner's id without knowing that it exists. */
+    static boolean isInverse(Reference reference) {
+        if (!(reference.path() instanceof Reference.Step path) || !ModelInternals.isOneToOne(path.association())) {
+            return false;
+        }
+        return !ModelInternals.refersToPrimaryKey(path.association())
+                || (reference.id() != null && ModelInternals.readsMissingTargetAsNull(path.association()));
+    }
+
+    /** Judges a reference that {@linkplain #isInverse is inverse}. Its select loads the target as it is mapped, and alone. */
+    boolean isHit(Reference reference) {
+        EntityPersister target = Objects.requireNonNull(reference.entity());
+        KeyedLoads loads = TimestampsRegionImpl.keyedLoadsOf(session.getFactory());
+        if (loads == null || !loads.mayCache(target)) {
+            hasUncached |= reference.id() == null;
+            return false;
+        }
+        return reference.fetches().isLeaf() && predictions.computeIfAbsent(target, _ -> predict(loads, target));
+    }
+
+    /** Returns whether a select can never be a hit, because the query cache is off or the target is not cached. */
+    boolean hasUncached() {
+        return hasUncached;
+    }
+
+    private boolean predict(KeyedLoads loads, EntityPersister target) {
+        TransactionSync transaction = TransactionSync.of(session);
+        LoadEventListener.LoadType load = transaction.reads().loadType();
+        return session instanceof EventSource
+                && !transaction.pending().exist()
+                && session.getLoadQueryInfluencers().getEnabledCascadingFetchProfile() == null
+                && !FetchPlans.affect(session, target)
+                && !References.hasSubselects(session, target)
+                && target.getCacheAccessStrategy() instanceof CachedRole role
+                && role.isReadable(session, Bytes.EMPTY, target)
+                && loads.presumesHit(
+                        target,
+                        load == null || load == LoadEventListener.GET || load == LoadEventListener.IMMEDIATE_LOAD);
+    }
+}
