@@ -83,6 +83,7 @@ public final class StoreConnection implements AutoCloseable {
     private final LoadQueue loads;
     private final RecentLoads recentLoads = new RecentLoads();
     private final StandingLocks standing;
+    private final LevelGate guardLevel;
     private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
@@ -121,9 +122,12 @@ public final class StoreConnection implements AutoCloseable {
                 new LockClient.Repairs(roles -> clear(roles, ClearCause.OUTAGE), this::clearLater));
         this.standing = new StandingLocks(
                 store, locks, timer, new StandingLocks.Counters(this::newLockId, this::generation, this::now));
+        this.guardLevel = new LevelGate(() -> store.shardState().level(), this::generation, this::runLater);
         this.outages = store.onOutageChange(this::outageChanged);
         if (store.outage() != null) {
             recovery.request();
+        } else {
+            guardLevel.check();
         }
     }
 
@@ -264,6 +268,11 @@ public final class StoreConnection implements AutoCloseable {
     /** Returns a number that changes with each {@link #regionRecreated} and each rollback, which both lose locks. */
     public long generation() {
         return generation.get() + store.rollbacks();
+    }
+
+    /** Returns whether a write may lock guards in place of a query space, because the store refuses the readers that ignore them. Does not block. */
+    public boolean allowsGuards() {
+        return guardLevel.isReached();
     }
 
     public LockId newLockId() {

@@ -70,11 +70,12 @@ final class PendingWriteIndex {
     }
 
     private boolean mark(long index, Command command) {
-        if (command instanceof Command.Part part) {
-            if (part.isAtomicOverKeys()) { // the last chunk applies the whole command
-                everything = Math.max(everything, index);
-            }
-            return part.isAtomicOverKeys();
+        if (command.mayChangeAnyRead()) {
+            everything = Math.max(everything, index);
+            return true;
+        }
+        if (command instanceof Command.Part) {
+            return false;
         }
         MoveTracker.Move move = tracker.observe(command);
         if (move != null) {

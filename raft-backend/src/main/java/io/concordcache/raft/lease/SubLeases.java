@@ -507,10 +507,10 @@ public final class SubLeases {
             MoveTracker.Move move = moves.observe(command);
             if (move != null) {
                 touching.slots(move.partitionId(), move.slots());
-            } else if (!(command instanceof Command.Part part)) {
-                command.touches(touching);
-            } else if (part.isAtomicOverKeys()) { // the last chunk applies the whole command, whose keys are unknown
+            } else if (command.mayChangeAnyRead()) {
                 return revokeAllFrom(at, now);
+            } else if (!(command instanceof Command.Part)) {
+                command.touches(touching);
             }
         }
         while (!expiring.isEmpty() && expiring.first().expiresAtMillis <= newestMillis) {

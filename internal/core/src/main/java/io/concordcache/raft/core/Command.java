@@ -44,6 +44,11 @@ public sealed interface Command
         return false;
     }
 
+    /** Returns whether this command may change the result of a read of any key, so that {@link #touches} cannot name them. */
+    default boolean mayChangeAnyRead() {
+        return false;
+    }
+
     /** Returns the lowest {@link FeatureLevel} at which the log may contain this command. */
     default int level() {
         return FeatureLevel.INITIAL;
@@ -340,6 +345,12 @@ public sealed interface Command
 
         @Override
         public boolean isAtomicOverKeys() {
+            return isLast();
+        }
+
+        /** The last chunk applies the whole command, whose keys are unknown. */
+        @Override
+        public boolean mayChangeAnyRead() {
             return isLast();
         }
 

@@ -145,6 +145,12 @@ public sealed interface ControlCommand extends Command {
             needs.membership();
         }
 
+        /** From {@link FeatureLevel#QUERY_GUARDS} on, members refuse reads that near caches may hold. */
+        @Override
+        public boolean mayChangeAnyRead() {
+            return target >= FeatureLevel.QUERY_GUARDS;
+        }
+
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             return List.of(state.raiseLevel(target, stamp));

@@ -4,8 +4,11 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.membership.FeatureLevelPolicy;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
@@ -20,12 +23,18 @@ public final class FeatureLevelReconciler {
 
     public static final long INTERVAL_MILLIS = 2_000;
 
+    /** How long a new store waits for the responses of all its members, which may still be opening their logs. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final int setting;
     private final IntSupplier level;
     private final IntConsumer request;
     private final Supplier<Map<String, String>> releases;
     private final AtomicBoolean isRequesting = new AtomicBoolean();
     private volatile String logged = "";
+
+    /** When this member first requested the newest level for a new store; null if it never has, or a member lacks that level. */
+    private volatile @Nullable Long newSince;
 
     /**
      * @param setting as {@link MemberSettings#featureLevel}
@@ -59,8 +68,11 @@ public final class FeatureLevelReconciler {
             }
             String refusal = FeatureLevelPolicy.rollingUpgradeRefusal(level.getAsInt(), running);
             if (refusal == null) {
-                request.accept(
-                        isNew && setting == MemberSettings.AUTO_LEVEL ? FeatureLevel.LATEST : FeatureLevel.MINIMUM);
+                if (isNew && setting == MemberSettings.AUTO_LEVEL) {
+                    raiseNewStore();
+                } else {
+                    request.accept(FeatureLevel.MINIMUM);
+                }
             }
             return refusal;
         } catch (StoreException e) {
@@ -68,9 +80,39 @@ public final class FeatureLevelReconciler {
         }
     }
 
-    /** Requests a missing level: the minimum, for which a member with the setting {@code join} has not waited, or that in the settings. Does not block. */
+    /** Settles for the minimum while a member is absent, and for good beside a member of the previous release. */
+    private void raiseNewStore() {
+        long since = Objects.requireNonNullElseGet(newSince, System::nanoTime);
+        newSince = since;
+        try {
+            requestWanted();
+        } catch (StoreException e) {
+            if (newSince != null && System.nanoTime() - since < START_NANOS) {
+                throw e;
+            }
+            request.accept(FeatureLevel.MINIMUM);
+        }
+    }
+
+    private int wanted() {
+        return newSince != null ? FeatureLevel.LATEST : Math.max(setting, FeatureLevel.MINIMUM);
+    }
+
+    private void requestWanted() {
+        try {
+            request.accept(wanted());
+        } catch (RequestRejectedException e) {
+            newSince = null; // or the upgrade of that member would rule out a rollback
+            throw e;
+        }
+    }
+
+    /**
+     * Requests a missing level: the minimum, for which a member with the setting {@code join} has not waited, that in the settings, or the newest
+     * for a new store. Does not block.
+     */
     public void reconcile() {
-        if (level.getAsInt() < Math.max(setting, FeatureLevel.MINIMUM) && isRequesting.compareAndSet(false, true)) {
+        if (level.getAsInt() < wanted() && isRequesting.compareAndSet(false, true)) {
             StoreThreads.daemon("concord-feature-level")
                     .newThread(this::requestMissingLevel)
                     .start();
@@ -80,7 +122,7 @@ public final class FeatureLevelReconciler {
     private void requestMissingLevel() {
         try {
             if (mayServe()) {
-                request.accept(setting);
+                requestWanted();
                 return;
             }
             String obstacle = raiseForStart(false);

@@ -40,11 +40,17 @@ public final class FeatureLevel {
     /** Adds {@link Condition.NotRemoved}, a {@link Mutation.Put} with two TTLs, and a changed expiry in {@link io.concordcache.raft.core.ShardCommand.Define}. */
     public static final int EXACT_EXPIRY = 4;
 
+    /**
+     * Hibernate's writers may lock query guards in place of a query space. Members refuse reads of a timestamps region by the clients of
+     * release 0.7.0, which ignore guards. Adds no command.
+     */
+    public static final int QUERY_GUARDS = 5;
+
     /** The lowest level at which this release serves. Lower ones occur only while an older log is replayed, or a store is starting. */
     public static final int MINIMUM = 4;
 
     /** The highest level that this release supports. */
-    public static final int LATEST = PREFIX_LOCKS;
+    public static final int LATEST = QUERY_GUARDS;
 
     private FeatureLevel() {}
 
@@ -60,6 +66,9 @@ public final class FeatureLevel {
         if (level < PREFIX_LOCKS) {
             disabled.addAll(
                     List.of("Hibernate invalidation by role", "Hibernate version checks", "rollback detection"));
+        }
+        if (level < QUERY_GUARDS) {
+            disabled.add("query invalidation by key");
         }
         return List.copyOf(disabled);
     }
