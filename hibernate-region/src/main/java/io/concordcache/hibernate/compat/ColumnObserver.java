@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.hibernate.compat.query.CacheableExecution;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Proxies;
@@ -20,7 +21,9 @@ import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
+import org.hibernate.sql.results.jdbc.spi.JdbcValues;
 import org.hibernate.sql.results.spi.ResultsConsumer;
+import org.hibernate.sql.results.spi.RowReader;
 import org.hibernate.type.descriptor.ValueExtractor;
 import org.hibernate.type.descriptor.WrapperOptions;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,10 @@ final class ColumnObserver {
                         reportInput(arguments, execution, listener);
                     }
                     arguments[last] = decorate(
-                            consumer, execution, (type, value) -> listener.onMutableColumn(execution, type, value));
+                            consumer,
+                            (JdbcOperationQuery) arguments[0],
+                            execution,
+                            (type, value) -> listener.onMutableColumn(execution, type, value));
                 } else if (listener != null && method.isDefault()) { // which adds the consumer
                     return InvocationHandler.invokeDefault(proxy, method, arguments);
                 }
@@ -70,7 +76,10 @@ final class ColumnObserver {
     }
 
     private static Object decorate(
-            ResultsConsumer<?, ?> consumer, ExecutionContext execution, ColumnListener listener) {
+            ResultsConsumer<?, ?> consumer,
+            JdbcOperationQuery select,
+            ExecutionContext execution,
+            ColumnListener listener) {
         return Proxies.of(ResultsConsumer.class, consumer, (method, arguments, invocation) -> {
             if (arguments == null) {
                 return invocation.proceed();
@@ -86,6 +95,11 @@ final class ColumnObserver {
                     if (columns[i] != null && !isImmutable(columns[i])) {
                         columns[i] = decorateColumn(columns[i], listener);
                     }
+                }
+                int last = arguments.length - 1;
+                if (arguments[last] instanceof RowReader<?> reader
+                        && GeneratedSelect.uncacheableValueOf(select) == null) {
+                    arguments[last] = CompleteRows.decorate(reader, (JdbcValues) arguments[0], columns);
                 }
             }
             return invocation.proceed();

@@ -136,6 +136,12 @@ class AutomaticAnswersTest {
                         .getFirst();
                 return Hibernate.isInitialized(book.author) + " " + book.author;
             }),
+            new Read("result that another session had already", session -> {
+                Query<Book> query = session.createQuery(
+                        "from Book b join fetch b.author a join fetch a.prizes where b.id = 11", Book.class);
+                query.list();
+                return new TreeSet<>(query.list().getFirst().author.prizes);
+            }),
             new Read(
                     "no graph",
                     session -> Hibernate.isInitialized(books(session).list().getFirst().author)),
@@ -212,6 +218,11 @@ class AutomaticAnswersTest {
             new Read(
                     "no table",
                     session -> session.createQuery("select 1", Integer.class).list()),
+            new Read("merge", session -> {
+                Author author = session.find(Author.class, 2L);
+                session.clear();
+                return Hibernate.isInitialized(session.merge(author).books);
+            }),
             new Read("own write", session -> {
                 session.find(Book.class, 11L).title = "draft";
                 return books(session).list();

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.automatic;
 
 import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.CascadeType;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
@@ -71,7 +72,7 @@ final class Library {
 
         String name;
 
-        @OneToMany(mappedBy = "author")
+        @OneToMany(mappedBy = "author", cascade = CascadeType.MERGE)
         @OrderBy("id")
         List<Book> books = new ArrayList<>();
 
@@ -133,7 +134,7 @@ final class Library {
             author.id = id;
             author.login = "login" + id;
             author.name = "author" + id;
-            author.prizes.add("prize" + id);
+            author.prizes.addAll(List.of("medal", "prize" + id));
             session.persist(author);
             for (long number = 1; number <= 3; number++) {
                 addBook(session, 10 * id + number, author);
