@@ -13,6 +13,7 @@ import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.jdbc.JdbcObserver;
 import io.concordcache.hibernate.read.ShallowResultCheck;
+import io.concordcache.hibernate.region.GuardRegion;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.StoreConnection;
@@ -304,7 +305,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                         var _ = cache.requireIntegration();
                     }
                 });
-        return cache.register(new TimestampsRegionImpl(cache, regionName));
+        return cache.register(new TimestampsRegionImpl(cache, regionName, cache.register(new GuardRegion(cache))));
     }
 
     /** Closes the store if this factory opened it and nothing else in the JVM uses it. */

@@ -106,8 +106,12 @@ class ArchitectureTest {
             .definedBy(ROOT + ".registry")
             .layer("jdbc")
             .definedBy(ROOT + ".jdbc")
+            .layer("guard")
+            .definedBy(ROOT + ".guard")
             .layer("check")
             .definedBy(ROOT + ".check")
+            .whereLayer("guard")
+            .mayOnlyAccessLayers("compat", "sql", "mapping", "database")
             .whereLayer("check")
             .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "store", "transaction", "region")
             .whereLayer("jdbc")
@@ -125,17 +129,35 @@ class ArchitectureTest {
                     "registry")
             .whereLayer("registry")
             .mayOnlyAccessLayers(
-                    "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "write")
+                    "compat",
+                    "guard",
+                    "mapping",
+                    "database",
+                    "config",
+                    "codec",
+                    "store",
+                    "transaction",
+                    "region",
+                    "write")
             .whereLayer("quarkus")
             .mayOnlyAccessLayers("compat", "config", "jdbc")
             .whereLayer("write")
             .mayOnlyAccessLayers(
-                    "compat", "sql", "mapping", "database", "config", "codec", "store", "transaction", "region")
+                    "compat",
+                    "guard",
+                    "sql",
+                    "mapping",
+                    "database",
+                    "config",
+                    "codec",
+                    "store",
+                    "transaction",
+                    "region")
             .whereLayer("outbox")
             .mayOnlyAccessLayers("compat", "database", "config", "store")
             .whereLayer("verify")
             .mayOnlyAccessLayers(
-                    "compat", "mapping", "config", "codec", "store", "transaction", "region", "read", "access")
+                    "compat", "guard", "mapping", "config", "codec", "store", "transaction", "region", "read", "access")
             .whereLayer("change")
             .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "region", "write")
             .whereLayer("mapping")
@@ -155,7 +177,8 @@ class ArchitectureTest {
             .whereLayer("transaction")
             .mayOnlyAccessLayers("compat", "sql", "config", "store")
             .whereLayer("region")
-            .mayOnlyAccessLayers("compat", "sql", "mapping", "database", "config", "codec", "store", "transaction")
+            .mayOnlyAccessLayers(
+                    "compat", "guard", "sql", "mapping", "database", "config", "codec", "store", "transaction")
             .whereLayer("access")
             .mayOnlyAccessLayers(
                     "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "read")
@@ -164,6 +187,7 @@ class ArchitectureTest {
             .whereLayer("statement")
             .mayOnlyAccessLayers(
                     "compat",
+                    "guard",
                     "sql",
                     "mapping",
                     "database",
@@ -175,7 +199,7 @@ class ArchitectureTest {
                     "access",
                     "write")
             .whereLayer("event")
-            .mayOnlyAccessLayers("compat", "mapping", "transaction", "access");
+            .mayOnlyAccessLayers("compat", "statement", "mapping", "transaction", "access");
 
     @ArchTest
     static final ArchRule NO_PACKAGE_CYCLES =

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.EntityAccess;
+import io.concordcache.hibernate.statement.GuardLocker;
 import io.concordcache.hibernate.transaction.FlushPlan;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import org.hibernate.engine.spi.EntityEntry;
@@ -20,11 +21,14 @@ public final class PlannedWriteListener implements FlushEntityEventListener {
         SharedSessionContractImplementor session = event.getSession();
         FlushPlan plan = TransactionSync.of(session).flushPlan();
         if (plan != null) {
-            plan.add(
-                    entry,
-                    entry.getPersister().getCacheAccessStrategy() instanceof EntityAccess access
-                            ? keys -> access.planLock(session, entry, keys)
-                            : keys -> {});
+            Object instance = event.getEntity();
+            Object[] state = event.getPropertyValues();
+            plan.add(entry, keys -> {
+                if (entry.getPersister().getCacheAccessStrategy() instanceof EntityAccess access) {
+                    access.planLock(session, entry, keys);
+                }
+                GuardLocker.predict(session, entry, instance, state, keys);
+            });
         }
     }
 }

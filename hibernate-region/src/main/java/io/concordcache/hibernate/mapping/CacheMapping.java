@@ -47,6 +47,7 @@ public final class CacheMapping {
     private final Map<Role, KeyShape> keyShapes = new HashMap<>();
     private final Map<Role, RoleSources.Result> sources = new HashMap<>();
     private final Map<String, MappedTable> mappedTables;
+    private final Map<String, PlainTable> plainTables;
     private final String querySignature;
     private final MappingLimitations limitations;
     private final DependencyGraph graph;
@@ -116,6 +117,7 @@ public final class CacheMapping {
         viewCandidates = new ViewCandidates(metadata, factory, dependencies, graph, signatures.keySet());
         sources.forEach((role, ofRole) -> viewCandidates.declareFragments(role, ofRole.fragments()));
         mappedTables = MappedTable.allOf(metadata, names, factory);
+        plainTables = cachesQueries ? PlainTable.allOf(metadata) : Map.of();
         signatures
                 .keySet()
                 .forEach(role -> Optional.ofNullable(keyShape(metadata, role, factory))
@@ -180,6 +182,7 @@ public final class CacheMapping {
     private boolean needsSnapshots(RootClass root) {
         boolean mayLoseNaturalId = signatures.containsKey(new Role(Role.Kind.NATURAL_ID, root.getEntityName()));
         return mayLoseNaturalId
+                || plainTables.containsKey(Bindings.name(root.getTable()))
                 || Bindings.isSoftDeletable(root)
                 || Bindings.tables(root)
                         .flatMap(table -> graph.dependenciesOn(Bindings.name(table)).stream())
@@ -187,7 +190,7 @@ public final class CacheMapping {
                                 !each.isPerEntry() || !each.role().name().equals(root.getEntityName()));
     }
 
-    /** Returns whether an entity's row is read by other entries than its own, or can be soft-deleted. */
+    /** Returns whether an entity's row is read by query results or other entries than its own, or can be soft-deleted. */
     public boolean needsSnapshots(String rootEntityName) {
         return withSnapshots.contains(rootEntityName);
     }
@@ -199,6 +202,11 @@ public final class CacheMapping {
     /** Returns a table without columns if none is mapped under this normalized name. */
     public MappedTable table(String name) {
         return Objects.requireNonNullElseGet(mappedTables.get(name), () -> new MappedTable(name));
+    }
+
+    /** Returns null if the table is not plain, or the query cache is off. */
+    public @Nullable PlainTable plainTable(String name) {
+        return plainTables.get(name);
     }
 
     /** Returns the {@linkplain MappedTable#foreignWrites foreign writes} of all tables. */
@@ -314,9 +322,11 @@ public final class CacheMapping {
         return tables;
     }
 
-    /** Returns whether a table has state or keys of a cached role. */
+    /** Returns whether a table has state or keys of a cached role, or may have guards. */
     public boolean needsColumns(String table) {
-        return !graph.dependenciesOn(table).isEmpty() || limitations.hasTextKeyIn(table);
+        return !graph.dependenciesOn(table).isEmpty()
+                || limitations.hasTextKeyIn(table)
+                || plainTables.containsKey(table);
     }
 
     /** Returns the {@linkplain SqlNames#qualified qualified names} of the tables and views that a load of a cached role may read, mapped or not. */

@@ -92,13 +92,18 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         try {
             var _ = opened();
         } catch (RequestRejectedException e) {
-            if (!StoreFailures.isFull(e)) {
+            if (!StoreFailures.isFull(e) && !isOptional()) {
                 throw new CacheException("region " + context.qualify(name) + " cannot be opened: " + e.getMessage(), e);
             }
             store().reopenLater(this);
         } catch (StoreException e) {
             store().reopenLater(this);
         }
+    }
+
+    /** Returns whether the region is created whatever {@code missing-region} says, and the session factory starts without it. */
+    boolean isOptional() {
+        return false;
     }
 
     @Override
@@ -181,6 +186,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         }
         if (context.settings().onUnavailable() == LockFailurePolicy.DEGRADE
                 && kind != RegionSettings.Kind.TIMESTAMPS
+                && !isOptional()
                 && now.expiry().equals(ExpiryRule.ETERNAL)) {
             LOG.warn(
                     "Region {} has no TTL in the store, so on-unavailable=degrade may leave stale entries there forever."
@@ -191,7 +197,9 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     }
 
     private CacheInfo create(CacheDefinition definition) {
-        switch (context.settings().missingRegion()) {
+        switch (isOptional()
+                ? RegionSettings.MissingRegion.CREATE
+                : context.settings().missingRegion()) {
             case CREATE -> {}
             case CREATE_WARN -> LOG.warn("Region {} is missing; creating it", context.qualify(name));
             case FAIL ->

@@ -7,6 +7,7 @@ import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.InputAnalysis;
+import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.transaction.ReadView;
@@ -95,8 +96,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (!view.lacksSnapshot()) {
             return null;
         }
-        // Hibernate repeats this check, which must follow the snapshot.
-        if (!isUpToDate(result, query, session)) {
+        // These checks are repeated, because they must follow the snapshot.
+        if (!isUpToDate(result, query, session) || brokenGuard(result, query, session) != null) {
             return query.staleReason();
         }
         List<String> tables = TimestampsRegionImpl.tablesOf(query).stream()
@@ -151,6 +152,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 && session.getFactory().getCache().getTimestampsCache().getRegion()
                         instanceof TimestampsRegionImpl timestamps) {
             timestamps.prefetch(query);
+            timestamps.guards().prefetch(timestamps.guards().guardsOf(query));
         }
         Object result = isLocal || !lookups.isNew(name)
                 ? lookUp(name, tag.get(), isLocal, version -> true)
@@ -167,6 +169,11 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         if (!(result instanceof MissReason) && fixSnapshot(result, query, session) instanceof MissReason reason) {
             lookups.miss(reason);
+            return null;
+        }
+        if (!(result instanceof MissReason) && brokenGuard(result, query, session) != null) {
+            var _ = isUpToDate(result, query, session); // a space may have a better reason
+            lookups.miss(query.staleReason());
             return null;
         }
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {
@@ -242,8 +249,15 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                     instanceof TimestampsRegionImpl timestamps) {
                 timestamps.onCachedQuery(query);
             }
-            BooleanSupplier send = () -> writer().offerResult(
-                            name, new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, expiry)));
+            GuardRegion region = guardsOf(session);
+            List<Guard> guards = region.guardsOf(query);
+            long loaded = QueryCacheInternals.timestamp(value);
+            BooleanSupplier send = () -> {
+                region.load(guards, loaded);
+                return writer().offerResult(
+                                name,
+                                new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, expiry)));
+            };
             // Hibernate also offers the first rows of a query that fails.
             query.setOnSuccess(() -> {
                 var _ = (TransactionSync.of(session).mayReadOwnChanges()
@@ -309,6 +323,23 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                                 space -> TransactionSync.of(session).pending().coverSpace(timestamps, space));
     }
 
+    private static GuardRegion guardsOf(SharedSessionContractImplementor session) {
+        return ((TimestampsRegionImpl)
+                        session.getFactory().getCache().getTimestampsCache().getRegion())
+                .guards();
+    }
+
+    /** Returns a guard that a write has locked since the result was loaded, or that is missing. Returns null if there is none. */
+    private static @Nullable Guard brokenGuard(
+            Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
+        GuardRegion region = guardsOf(session);
+        return region.firstBroken(
+                region.guardsOf(query),
+                QueryCacheInternals.timestamp(result),
+                TransactionSync.of(session).view());
+    }
+
+    /** Checks the spaces, but not the guards. */
     private static boolean isUpToDate(
             Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
         // Hibernate's own check would nest its events for cache reads.

@@ -21,6 +21,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.adapter.RefusedLoadMonitor;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,6 +89,29 @@ public final class RegionWriter {
             rememberLoad(key, PendingWrite.awaitedByCaller(settle(key, offered, () -> DONE), false, cached -> false));
         }
         return offered != null;
+    }
+
+    /** Like {@link #offerResult}, for a load that the current entry may make unnecessary. Reads that entry without waiting. */
+    void offerUnless(Bytes key, Predicate<@Nullable Entry> isEnough, LoadCommand.PutFromLoad load) {
+        boolean isLocal = !Boolean.FALSE.equals(store.read(region, () -> reader.isLocal(key)));
+        if (isLocal && isEnough.test(store.readInTime(region, () -> reader.peek(key)))) {
+            return;
+        }
+        CompletableFuture<List<@Nullable Entry>> read =
+                isLocal || store.isSlow() ? null : store.read(region, () -> reader.prefetch(List.of(key)));
+        CompletableFuture<List<Outcome>> offered = read == null
+                ? offerOrDrop(load)
+                : read.thenCompose(found -> isEnough.test(found.getFirst()) ? DONE : offerOrDrop(load));
+        CompletableFuture<?> done = offered.exceptionally(_ -> List.of());
+        rememberLoad(
+                key,
+                store.store().isClustered()
+                        ? PendingWrite.awaitedByCaller(done, true, _ -> false)
+                        : PendingWrite.awaitedByAll(done, true));
+    }
+
+    private CompletableFuture<List<Outcome>> offerOrDrop(Command command) {
+        return Objects.requireNonNullElse(store.offer(region, command), DONE);
     }
 
     /** Like {@link #offer}, for the removal of an entry. */

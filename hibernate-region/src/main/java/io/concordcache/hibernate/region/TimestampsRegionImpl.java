@@ -2,10 +2,12 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.guard.GuardLayout;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Command;
@@ -44,10 +46,29 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     /** The absent spaces whose entries are being created, each with the thread that has asked for it. */
     private final Map<Bytes, Thread> recreating = new ConcurrentHashMap<>();
 
-    public TimestampsRegionImpl(RegionContext context, String name) {
+    private final GuardRegion guards;
+
+    public TimestampsRegionImpl(RegionContext context, String name, GuardRegion guards) {
         super(context, name, RegionSettings.Kind.TIMESTAMPS);
+        this.guards = guards;
         lookups = counters().of(name);
         keyedLoads = new KeyedLoads(context, this);
+    }
+
+    public GuardRegion guards() {
+        return guards;
+    }
+
+    /** Returns whether the near cache proves that no writer has locked a space since a timestamp. Otherwise it fetches the space for the next caller. */
+    public boolean isLocallyUnchangedSince(Bytes space, long timestamp) {
+        if (!isUsable()) {
+            return false;
+        }
+        Entry change = reader().leasedEntry(space);
+        if (change == null) {
+            var _ = reader().prefetch(List.of(space));
+        }
+        return change != null && change.version() < timestamp;
     }
 
     /** Returns null if the query cache is off. */
@@ -212,9 +233,22 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     /** Marks the space as changed. Ignores Hibernate's timestamp in favour of those of the lock and unlock commands. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        if (!isExcluded(key)) {
+        if (!isExcluded(key) && !isLockedByStatements(String.valueOf(key), session)) {
             TransactionSync.of(session).locks().markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
         }
+    }
+
+    /** Each statement on a table with a layout locks its guards or its space. A flush also reports the tables of inverse collections, which it does not write. */
+    private boolean isLockedByStatements(String space, SharedSessionContractImplementor session) {
+        SessionLocks locks = TransactionSync.of(session).locks();
+        Bytes key = KeyCodec.ofQuerySpace(space);
+        if (locks.isDeferred()
+                && (session.getPersistenceContextInternal().isFlushing() || locks.hasGuardsFor(key))
+                && guards.layoutOf(SqlNames.normalize(space)) instanceof GuardLayout layout
+                && space.equals(layout.table().sqlName())) {
+            locks.rows().ignoreReportsOf(space);
+        }
+        return locks.rows().ignoresReportsOf(space);
     }
 
     /** Locks a space that the session's next statement changes. */

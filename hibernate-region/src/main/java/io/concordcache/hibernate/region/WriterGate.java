@@ -17,9 +17,17 @@ public interface WriterGate {
         public boolean allowsSpace(RegionHandle timestamps, Bytes space) {
             return true;
         }
+
+        @Override
+        public boolean knowsLayouts() {
+            return true;
+        }
     };
 
     boolean allows(RoleHandle role);
 
     boolean allowsSpace(RegionHandle timestamps, Bytes space);
+
+    /** Returns whether this instance's commits lock the query spaces that others read with other layouts, so that it may write by guards. */
+    boolean knowsLayouts();
 }

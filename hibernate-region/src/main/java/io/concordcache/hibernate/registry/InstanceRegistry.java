@@ -59,6 +59,9 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
     /** When this instance has last tried to read the registry, on the {@link LeaseClock}. */
     private volatile long triedNanos = LeaseClock.nanos() - Membership.LEASE.toNanos();
 
+    /** Until when this instance relies on its last reading of the registry, on the {@link LeaseClock}. */
+    private volatile long listedUntilNanos = LeaseClock.nanos();
+
     private volatile boolean isClosed;
 
     public InstanceRegistry(RegionContext context) {
@@ -140,6 +143,7 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
             for (int step = 0; step < STEPS_PER_ROUND && !isClosed; step++) {
                 Membership.Grant grant = membership.step(own, covered);
                 if (grant != null) {
+                    listedUntilNanos = grant.untilNanos();
                     admission.grant(wanted.minus(grant.pending()), grant.untilNanos());
                     return grant.pending().isEmpty();
                 }
@@ -214,6 +218,11 @@ public final class InstanceRegistry implements WriterGate, AutoCloseable {
     @Override
     public boolean allowsSpace(RegionHandle timestamps, Bytes space) {
         return isComplete() || admission.allows(Target.ofSpace(timestamps, space));
+    }
+
+    @Override
+    public boolean knowsLayouts() {
+        return LeaseClock.nanos() - listedUntilNanos < 0;
     }
 
     private boolean isComplete() {

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.registry;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.guard.GuardLayouts;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
 import io.concordcache.hibernate.mapping.Dependency;
@@ -13,8 +14,10 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.write.RowReaders;
+import io.concordcache.raft.core.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +48,7 @@ final class ProfileAnalyzer {
         ProfileAnalyzer analyzer = new ProfileAnalyzer(context);
         analyzer.graph.tables().forEach(analyzer::addReaders);
         analyzer.addCascades();
+        analyzer.addLayouts();
         return new Profile(analyzer.interests);
     }
 
@@ -91,6 +95,21 @@ final class ProfileAnalyzer {
         return setByDatabase.contains(DatabaseSchema.ANY_COLUMN) || !Collections.disjoint(setByDatabase, read)
                 ? null
                 : Profile.union(read, Set.copyOf(keys.columns()));
+    }
+
+    /** A writer with another layout does not lock the guards that this version reads, and so must lock the query space. */
+    private void addLayouts() {
+        if (timestampsOf(context) instanceof TimestampsRegionImpl timestamps
+                && timestamps.guards().layouts() instanceof GuardLayouts layouts) {
+            layouts.declared().forEach((table, layout) -> {
+                String rule = "layout " + Long.toHexString(layout.signature());
+                for (Bytes space : timestamps.guards().spacesGuardedBy(table)) {
+                    for (MutationType type : MutationType.values()) {
+                        add(new TableChange(table, type, null), Target.ofSpace(timestamps, space), rule);
+                    }
+                }
+            });
+        }
     }
 
     /** A writer may not know a foreign key that has come with this version. */

@@ -87,6 +87,21 @@ final class EntityRow {
         return id(entity == null ? null : persister.getIdentifier(entity, session));
     }
 
+    /** Returns the identifier of an instance that is about to be inserted, unless the database chooses it. */
+    RowValues assignedId() {
+        return persister.isIdentifierAssignedByInsert() ? RowValues.EMPTY : id();
+    }
+
+    /** Returns the version that the row must have for a statement to succeed, or null. */
+    @Nullable
+    Object expectedVersion() {
+        return entry != null
+                        && persister.isVersioned()
+                        && persister.optimisticLockStyle().isVersion()
+                ? entry.getVersion()
+                : null;
+    }
+
     RowValues id(@Nullable Object id) {
         List<@Nullable Object> values = new ArrayList<>();
         boolean isKnown = id != null

@@ -42,6 +42,7 @@ import io.concordcache.hibernate.write.WritePlan;
 import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -350,6 +351,7 @@ public final class StatementInvalidator implements StatementListener {
             if (execution instanceof CacheableExecution) {
                 query.setMaxCachedRows(CacheableExecution.MAX_ROWS);
             }
+            query.setBoundValues(input.parameters());
             query.setKey(context.keys().ofQuery(input, context.settings().namespace(), execution.getSession()));
         }
     }
@@ -401,7 +403,13 @@ public final class StatementInvalidator implements StatementListener {
         }
         KnownCascades known = cascadesFor(table, session, null);
         lockViews(write, sqlName, table, known);
-        recordChange(session, table);
+        if (known != null && GuardLocker.tryLock(session, mutation, sqlName)) {
+            Set<String> ofOtherTables = new HashSet<>(context.database().graph().querySpacesOf(table));
+            ofOtherTables.removeIf(space -> SqlNames.normalize(space).equals(table));
+            lockSpaces(session, ofOtherTables); // their formulas and views read this one
+        } else {
+            recordChange(session, table);
+        }
         if (mutation.type() == MutationType.UPDATE
                 || context.mapping().joinColumns(write.writer().name()) != null) {
             write.locks().rows().recordUpdate(table);

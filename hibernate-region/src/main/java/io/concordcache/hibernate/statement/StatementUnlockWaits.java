@@ -4,7 +4,9 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.MutationType;
 import io.concordcache.hibernate.database.InputAnalysis;
+import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.region.GuardRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.UnlockScope;
@@ -61,6 +63,12 @@ record StatementUnlockWaits(RegionContext context) {
                         instanceof TimestampsRegionImpl timestamps
                 && timestamps.isOpen()
                 && tables.stream()
-                        .anyMatch(table -> scope.keys().contains(timestamps.slot(KeyCodec.ofQuerySpace(table))));
+                        .anyMatch(table -> scope.keys().contains(timestamps.slot(KeyCodec.ofQuerySpace(table)))
+                                || hasGuard(scope, timestamps.guards(), SqlNames.normalize(table)));
+    }
+
+    private static boolean hasGuard(UnlockScope scope, GuardRegion guards, String table) {
+        return guards.isOpen()
+                && scope.keys().contains(guards.slot(Guard.anyChangeOf(table).key()));
     }
 }

@@ -56,6 +56,11 @@ public interface RegionHandle {
     /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
     void recordWaitSince(long beganNanos);
 
+    /** Returns the query spaces in whose place writers lock the keys of a role. Only guards have any. */
+    default List<Bytes> spacesGuardedBy(String role) {
+        return List.of();
+    }
+
     /** Returns whether Hibernate may hand parts of the key's value to the application without copying them. */
     default boolean mayExposeState(Bytes key) {
         return true;

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.value.Bytes;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The keys of one entity hierarchy, collection or natural id in a region.
@@ -17,6 +18,11 @@ public record RoleHandle(RegionHandle region, String name, Bytes prefix, boolean
     /** Returns the handle for all keys of a region. */
     public static RoleHandle ofRegion(RegionHandle region) {
         return new RoleHandle(region, region.getName(), Bytes.EMPTY, true);
+    }
+
+    /** See {@link RegionHandle#spacesGuardedBy}. */
+    public List<Bytes> guardedSpaces() {
+        return region.spacesGuardedBy(name);
     }
 
     /** Returns the marker for a change of any row that the role reads. */

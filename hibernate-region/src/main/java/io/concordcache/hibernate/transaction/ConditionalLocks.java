@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** The locks that a transaction needs only if another has changed rows since it read them. Confined to the session's thread. */
 final class ConditionalLocks {
@@ -16,7 +17,31 @@ final class ConditionalLocks {
     private final Map<ConflictCheck, List<Runnable>> byCheck = new LinkedHashMap<>();
     private final Map<RoleHandle, Long> atRiskSince = new HashMap<>();
 
+    private final List<Undecided> undecided = new ArrayList<>();
     private int count;
+
+    private record Undecided(
+            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {}
+
+    /** Adds checks that {@link #decide} may find unnecessary. Any entry of the role is at risk. */
+    void addUnless(BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {
+        undecided.add(new Undecided(isRuledOut, checks, role, locking));
+        atRiskSince.put(role, 0L);
+    }
+
+    /**
+     * Must follow all statements.
+     *
+     * @param mayRuleOut false if commits may be missing from the store
+     */
+    void decide(boolean mayRuleOut) {
+        for (Undecided each : undecided) {
+            if (!(mayRuleOut && each.isRuledOut.getAsBoolean()) && !add(each.checks, each.role, 0, each.locking)) {
+                each.locking.run();
+            }
+        }
+        undecided.clear();
+    }
 
     /** Returns false if there are too many. */
     boolean add(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
@@ -35,7 +60,7 @@ final class ConditionalLocks {
     }
 
     boolean isEmpty() {
-        return byCheck.isEmpty();
+        return byCheck.isEmpty() && undecided.isEmpty();
     }
 
     /** Returns the timestamp from which the role's entries may yet be locked, or {@link Long#MAX_VALUE}. */
@@ -66,6 +91,7 @@ final class ConditionalLocks {
     void clear() {
         count = 0;
         byCheck.clear();
+        undecided.clear();
         atRiskSince.clear();
     }
 }

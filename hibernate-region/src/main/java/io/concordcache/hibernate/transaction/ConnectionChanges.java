@@ -17,6 +17,10 @@ public final class ConnectionChanges implements ChangeSink {
 
     private final Set<LockTarget> keys = ConcurrentHashMap.newKeySet(2);
     private final Set<RoleHandle> roles = ConcurrentHashMap.newKeySet(1);
+
+    /** The query spaces in whose place it has guards. */
+    private final Set<Bytes> guarded = ConcurrentHashMap.newKeySet(1);
+
     private final Set<RoleHandle> inserted = ConcurrentHashMap.newKeySet(1);
     private final WriteTrace trace = new WriteTrace();
 
@@ -31,6 +35,7 @@ public final class ConnectionChanges implements ChangeSink {
 
     @Override
     public void addKey(RoleHandle role, Bytes key) {
+        guarded.addAll(role.guardedSpaces());
         if (keys.size() < MAX_KEYS || role.region().isTimestamps() || key.equals(role.marker())) {
             LockTarget target = new LockTarget(role, key);
             keys.add(target);
@@ -44,6 +49,7 @@ public final class ConnectionChanges implements ChangeSink {
     public void addRole(RoleHandle role) {
         trace.add(role, RoleLock.ALL);
         if (roles.add(role)) {
+            guarded.addAll(role.guardedSpaces());
             Bytes marker = role.marker();
             keys.removeIf(each -> each.role().equals(role) && !each.key().equals(marker));
         }
@@ -76,7 +82,8 @@ public final class ConnectionChanges implements ChangeSink {
     }
 
     boolean covers(RoleHandle role, Bytes key) {
-        return (!roles.isEmpty() && roles.contains(role))
+        return (role.region().isTimestamps() && guarded.contains(key))
+                || (!roles.isEmpty() && roles.contains(role))
                 || (!keys.isEmpty() && keys.contains(new LockTarget(role, key)));
     }
 

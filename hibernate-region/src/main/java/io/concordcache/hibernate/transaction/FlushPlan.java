@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.CommitPredictor;
+import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.value.Bytes;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts at the first statement of a flush what the commit will lock, so that an {@link EarlyLock} can travel while all of the flush's
- * statements run. The dirty check supplies the keys of the entities, and earlier transactions of the same shape supply the query spaces.
+ * statements run. The dirty check supplies the keys and guards of the entities, and earlier transactions of the same shape supply the query spaces.
  * A plan is only a guess: the statements still record what must be locked. Confined to the session's thread.
  */
 public final class FlushPlan {
@@ -28,7 +29,7 @@ public final class FlushPlan {
     /** Passes the keys that the statement of one entity will lock. */
     public interface Keys extends Consumer<BiConsumer<RoleHandle, Bytes>> {}
 
-    /** A prediction that awaits the end of the transaction. Its keys are those of entries, without the query spaces. */
+    /** A prediction that awaits the end of the transaction. Its keys are those of entries and guards, without the query spaces. */
     private record Prediction(long shape, Set<LockTarget> keys, long nanos) {}
 
     private final CommitPredictor predictor;
@@ -60,7 +61,7 @@ public final class FlushPlan {
      * @param shapeSoFar the {@link LockShape} of {@code soFar}
      */
     @Nullable
-    LockRequest predict(long shapeSoFar, LockRequest soFar) {
+    LockRequest predict(long shapeSoFar, LockRequest soFar, @Nullable RegionHandle timestamps) {
         finish(null);
         if (entities.size() > MAX_ENTITIES
                 || !soFar.hasOnlyKeys()
@@ -78,7 +79,7 @@ public final class FlushPlan {
         }
         entities.clear();
         open = new Prediction(shape, keys, System.nanoTime());
-        return predictor.predictsCommit(shape) ? withSpaces(keys, soFar, predictor.spacesOf(shape)) : null;
+        return predictor.predictsCommit(shape) ? withSpaces(keys, soFar, timestamps, predictor.spacesOf(shape)) : null;
     }
 
     private static int shapeOf(EntityEntry entity) {
@@ -92,13 +93,13 @@ public final class FlushPlan {
         return entries;
     }
 
-    private static LockRequest withSpaces(Set<LockTarget> entries, LockRequest soFar, Set<Bytes> spaces) {
+    private static LockRequest withSpaces(
+            Set<LockTarget> entries, LockRequest soFar, @Nullable RegionHandle timestamps, Set<Bytes> spaces) {
         Set<LockTarget> all = new LinkedHashSet<>(entries);
         all.addAll(soFar.keys());
-        soFar.keys().stream()
-                .filter(key -> key.region().isTimestamps())
-                .findFirst()
-                .ifPresent(known -> spaces.forEach(space -> all.add(new LockTarget(known.role(), space))));
+        if (timestamps != null) {
+            spaces.forEach(space -> all.add(LockTarget.ofSpace(timestamps, space)));
+        }
         return new LockRequest(new ArrayList<>(all), Map.of(), List.of());
     }
 

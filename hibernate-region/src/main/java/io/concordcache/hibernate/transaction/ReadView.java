@@ -482,4 +482,17 @@ public final class ReadView {
                         + REMEDY);
         return false;
     }
+
+    /** Returns whether the database shows all commits before a timestamp. */
+    public boolean showsCommitsBefore(long timestamp) {
+        if (timestamp <= horizon) {
+            return true;
+        }
+        isolation.confirm();
+        if (!rule().hasSnapshot()) {
+            return true;
+        }
+        advanceHorizon();
+        return timestamp <= horizon;
+    }
 }

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
@@ -115,6 +116,9 @@ public final class SessionLocks implements EarlyCommits.Writer {
     private final WriteTrace trace = new WriteTrace();
 
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
+    /** The query spaces in whose place the session locks guards. */
+    private final Set<Bytes> guarded = new HashSet<>();
+
     /** The spaces for which Hibernate has made the first of its two calls. */
     private final Set<LockTarget> reportedSpaces = new HashSet<>();
     /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
@@ -190,6 +194,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         if (timing == LockTiming.DEFERRED) {
             cleanup.run(); // of a statement that has failed early
             rows.settle();
+            conditional.decide(store.lease().allowsChecks());
             timing = LockTiming.COMMITTING;
             discardFillsIfAborted();
         }
@@ -358,7 +363,11 @@ public final class SessionLocks implements EarlyCommits.Writer {
     }
 
     boolean hasLockedSpace(LockTarget space) {
-        return spaces.contains(space);
+        return spaces.contains(space) || hasGuardsFor(space.key());
+    }
+
+    public boolean hasGuardsFor(Bytes space) {
+        return guarded.contains(space);
     }
 
     long changedSince(RoleHandle role) {
@@ -391,6 +400,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
             return;
         }
         LockTarget target = new LockTarget(role, key);
+        guarded.addAll(role.guardedSpaces());
         precautions.onLock();
         transaction.get().addWriter(this);
         trace.add(target);
@@ -449,6 +459,16 @@ public final class SessionLocks implements EarlyCommits.Writer {
         if (!detectsConflicts() || !conditional.add(checks, role, since, locking)) {
             locking.run();
         }
+    }
+
+    /**
+     * As {@link #lockOnConflict}, for a session that {@linkplain #detectsConflicts detects conflicts}. Any entry of the role may be affected.
+     *
+     * @param isRuledOut is asked after all statements, and returns true if the checks are not needed
+     */
+    public void lockOnConflictUnless(
+            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {
+        conditional.addUnless(isRuledOut, checks, role, locking);
     }
 
     /** Keeps the commit from caching the written state of a role. */
@@ -580,6 +600,9 @@ public final class SessionLocks implements EarlyCommits.Writer {
         StaleKeys stale = new StaleKeys(store);
         batch.escalated().forEach(stale::addAll);
         allLocks().keys().forEach(stale::add);
+        if (session.getFactory().getCache().getTimestampsCache().getRegion() instanceof RegionHandle timestamps) {
+            guarded.forEach(space -> stale.add(LockTarget.ofSpace(timestamps, space)));
+        }
         stale.evict();
     }
 
@@ -720,6 +743,7 @@ public final class SessionLocks implements EarlyCommits.Writer {
         rows.afterCompletion();
         cleanup.discard();
         spaces.clear();
+        guarded.clear();
         reportedSpaces.clear();
         purpose = Purpose.READ;
         unfinished.clear();

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.hibernate.compat.query.ParameterRecorder;
 import io.concordcache.hibernate.compat.query.SelectShape;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
@@ -51,6 +52,7 @@ public final class SessionReads {
         private boolean isResultOmitted;
         private int maxCachedRows = Integer.MAX_VALUE;
         private @Nullable Bytes key;
+        private List<ParameterRecorder.Call> boundValues = List.of();
         private boolean hasUsedConnection;
 
         /** Null unless Hibernate has generated the SQL. */
@@ -173,6 +175,15 @@ public final class SessionReads {
 
         public void setKey(@Nullable Bytes key) {
             this.key = key;
+        }
+
+        /** Returns what its binders send to the database. It is empty unless the query is cacheable. */
+        public List<ParameterRecorder.Call> boundValues() {
+            return boundValues;
+        }
+
+        public void setBoundValues(List<ParameterRecorder.Call> calls) {
+            boundValues = calls;
         }
 
         public void setShape(@Nullable SelectShape shape) {

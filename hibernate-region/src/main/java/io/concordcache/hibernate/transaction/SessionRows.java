@@ -21,6 +21,7 @@ public final class SessionRows {
     private final Set<RoleHandle> inserted = new HashSet<>();
 
     private final Set<String> updatedTables = new HashSet<>();
+    private final Set<String> ignoredSpaces = new HashSet<>();
     private final Set<List<Object>> newRows = new HashSet<>();
 
     /** The number of the first transaction that has changed rows of each role. */
@@ -59,6 +60,15 @@ public final class SessionRows {
 
     boolean hasInserted(RoleHandle role) {
         return inserted.contains(role);
+    }
+
+    /** Notes a query space whose changes the statements lock themselves, so that Hibernate's reports of it add nothing. */
+    public void ignoreReportsOf(String space) {
+        ignoredSpaces.add(space);
+    }
+
+    public boolean ignoresReportsOf(String space) {
+        return ignoredSpaces.contains(space);
     }
 
     public void recordUpdate(String table) {
@@ -131,6 +141,7 @@ public final class SessionRows {
         selects.clear();
         inserted.clear();
         updatedTables.clear();
+        ignoredSpaces.clear();
         newRows.clear();
         balances.clear();
         postponed.clear();

@@ -120,7 +120,7 @@ final class TransactionLock {
         boolean isLast = shape.beforeStatement();
         LockRequest predicted =
                 !plan.isEmpty() && session.getPersistenceContextInternal().isFlushing()
-                        ? plan.predict(shape.hash(), allLocks.get())
+                        ? plan.predict(shape.hash(), allLocks.get(), timestamps())
                         : null;
         if ((predicted != null || isLast)
                 && early == null
@@ -134,6 +134,12 @@ final class TransactionLock {
                 early = new EarlyLock(store, all, timeoutMillis());
             }
         }
+    }
+
+    private @Nullable RegionHandle timestamps() {
+        return session.getFactory().getCache().getTimestampsCache().getRegion() instanceof RegionHandle region
+                ? region
+                : null;
     }
 
     /** Adds to the lock of a session whose commit Hibernate does not announce: at the barrier if possible, and otherwise now. */

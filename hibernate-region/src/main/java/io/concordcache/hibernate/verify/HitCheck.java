@@ -4,6 +4,10 @@ import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.compat.conversion.RoleConversion;
+import io.concordcache.hibernate.guard.Guard;
+import io.concordcache.hibernate.guard.GuardLayout;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.region.GuardRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -164,11 +168,28 @@ final class HitCheck {
                                 .mayBeOwn(session, RoleHandle.ofRegion(region), KeyCodec.ofQuerySpace(space)))) {
             return false;
         }
-        return spaces.stream()
-                        .allMatch(space -> region.entryOfSpace(space) instanceof Entry change
-                                && change.version() < result.timestamp()
-                                && isShown(change))
+        return (spaces.stream()
+                                .allMatch(space -> region.entryOfSpace(space) instanceof Entry change
+                                        && change.version() < result.timestamp()
+                                        && isShown(change))
+                        && spaces.stream().allMatch(space -> isRowUnwritten(region.guards(), space, result)))
                 || spaces.stream().anyMatch(space -> quarantine.hasEvidenceSince(space, hit.time));
+    }
+
+    /** Returns whether no writer has locked the row's guards in place of the space, as far as the select can show that. */
+    private boolean isRowUnwritten(GuardRegion guards, String space, FromResult result) {
+        String table = SqlNames.normalize(space);
+        long since = Math.min(result.timestamp(), transaction.loadTimestamp());
+        List<@Nullable Object> id = new ArrayList<>();
+        var _ = result.entity()
+                .getIdentifierMapping()
+                .breakDownJdbcValues(result.id(), (_, value, _) -> id.add(value), session);
+        List<Guard> ofRow = guards.layoutOf(table) instanceof GuardLayout layout
+                ? layout.ofRow(id.getFirst())
+                : List.of(Guard.anyChangeOf(table));
+        return !context.store().detectsConflicts() // then no writer uses guards
+                || guards.holdSince(ofRow, since)
+                || ofRow.stream().allMatch(guard -> context.store().isUnwritten(guards, guard.key(), since));
     }
 
     /** Returns whether the select has shown all commits that precede an entry. */

@@ -7,14 +7,17 @@ import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.compat.query.ResultShape;
 import io.concordcache.hibernate.config.VerifySettings;
+import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.DomainReader;
+import io.concordcache.hibernate.region.GuardRegion;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.region.UnverifiedReason;
 import io.concordcache.hibernate.transaction.ReadView;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionSamples.Execution;
 import io.concordcache.hibernate.verify.SessionSamples.Waiting;
@@ -124,10 +127,15 @@ public final class HitVerifier implements HitSampler {
         if (!query.isRepeatable()) {
             return skip(hit, UnverifiedReason.VARYING_RESULT);
         }
-        Set<String> spaces = Objects.requireNonNull(
-                        TransactionSync.of(session).reads().query())
-                .spaces();
-        query.sample = take(session, hit, new Sample.Result(Set.copyOf(spaces)));
+        SessionReads.Query running =
+                Objects.requireNonNull(TransactionSync.of(session).reads().query());
+        GuardRegion region =
+                Objects.requireNonNull(new Quarantine(context).timestamps()).guards();
+        List<Guard> guards = region.guardsOf(running);
+        query.sample = take(
+                session,
+                hit,
+                new Sample.Result(Set.copyOf(running.spaces()), since -> region.holdSince(guards, since)));
         query.beganEmpty = session.getPersistenceContextInternal().getNumberOfManagedEntities() == 0;
         return query.sample != null || settings.isTrial();
     }

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.value.Entry;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,12 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
         }
     }
 
-    /** A query result. */
-    record Result(Set<String> spaces) implements Subject {
+    /**
+     * A query result.
+     *
+     * @param guardsHoldSince tests its timestamp
+     */
+    record Result(Set<String> spaces, LongPredicate guardsHoldSince) implements Subject {
         /** Omits the SQL, which may contain literals. */
         @Override
         public String describe(SampledRegion region) {
@@ -69,7 +74,8 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
         return now != null
                 && now.version() == entry.version()
                 && (!(subject instanceof Result result)
-                        || result.spaces.stream().allMatch(this::isUnchanged));
+                        || (result.spaces.stream().allMatch(this::isUnchanged)
+                                && result.guardsHoldSince.test(QueryCacheInternals.timestamp(value))));
     }
 
     private boolean isUnchanged(String space) {
