@@ -122,7 +122,10 @@ final class MemberConnection {
 
     /** Sends the current introduction, if the connection is open. Its response is ignored. */
     void introduce() {
-        Link open = link;
+        introduce(link);
+    }
+
+    private void introduce(@Nullable Link open) {
         Request request = introduction.get();
         if (open != null && request != null) {
             try {
@@ -233,8 +236,8 @@ final class MemberConnection {
                 var _ = made.send(
                         Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new StreamRequest.WatchHistory()));
             }
+            introduce(made); // before any call, because the member refuses some to a client of an unknown release
             link = made;
-            introduce();
             connecting.set(false);
             if (context.isClosed().getAsBoolean()) {
                 made.close();

@@ -70,7 +70,7 @@ public sealed interface StatusRequest extends Request {
     }
 
     /**
-     * Describes a client for the status, on each of its connections. Nothing else depends on it.
+     * Describes a client for the status, on each of its connections. Its release also decides whether it may read a timestamps region.
      *
      * @param client a random name that is the same on all its connections
      */

@@ -119,6 +119,9 @@ public final class MemberService implements RpcService.Handler {
         if (request instanceof StreamRequest.WatchHistory) {
             return CompletableFuture.completedFuture(new Response.Done());
         }
+        if (request instanceof StatusRequest.Introduction introduction) {
+            caller.client().setRelease(introduction.release());
+        }
         Response response;
         try {
             authorizer.authorize(request, caller);
@@ -127,6 +130,7 @@ public final class MemberService implements RpcService.Handler {
                         renewal.hits(), caller); // authorized separately: a destroyed cache must not cost the lease
             }
             response = dispatch(request, caller);
+            authorizer.requireGuardsAfter(request, caller);
         } catch (StoreException e) {
             response = request instanceof AdminRequest.AddMember
                     ? AdmissionFailure.toResponse(e)
@@ -142,6 +146,7 @@ public final class MemberService implements RpcService.Handler {
             for (RequestHandler some : answers) {
                 Response response = some.tryHandleInline(request);
                 if (response != null) {
+                    authorizer.requireGuardsAfter(request, caller);
                     return response;
                 }
             }

@@ -3,9 +3,12 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.access.AuditLog;
 import io.concordcache.raft.access.Grants;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
@@ -17,6 +20,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.admin.ConcordRelease;
 import io.concordcache.raft.wire.AdminRequest;
 import io.concordcache.raft.wire.PeerRequest;
 import io.concordcache.raft.wire.Request;
@@ -88,6 +92,34 @@ public final class RequestAuthorizer {
         } catch (RequestRejectedException e) {
             members.refused();
             throw e;
+        }
+    }
+
+    /**
+     * Refuses the timestamps of query spaces to a client that ignores query guards, so that it serves no query result. Must follow the read, which
+     * has waited for a change of the feature level.
+     *
+     * @throws RequestRejectedException if the response must not be sent
+     */
+    void requireGuardsAfter(Request request, Caller caller) {
+        if (caller.client().checksGuards()) {
+            return;
+        }
+        CacheState state = replica.state();
+        CacheInfo cache = switch (request) {
+            case Request.Read read -> state.cache(read.cacheId());
+            case Request.ConditionalRead read -> state.cache(read.cacheId());
+            default -> null;
+        };
+        if (cache != null
+                && state.level() >= FeatureLevel.QUERY_GUARDS
+                && CacheDefinition.isTimestampsRegion(cache.definition().name())) {
+            throw new RequestRejectedException(
+                    Reason.FORBIDDEN,
+                    "the store is at feature level " + state.level()
+                            + ", at which release 0.7.0 would serve stale query"
+                            + " results; upgrade this application to Concord " + ConcordRelease.VERSION
+                            + " to cache queries again");
         }
     }
 

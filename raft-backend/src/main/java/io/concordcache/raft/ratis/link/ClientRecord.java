@@ -9,13 +9,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the status shows about the client on one connection. Times are nanoseconds of one monotonic clock. Thread-safe. */
+/** What a member knows about the client on one connection, mostly for the status. Times are nanoseconds of one monotonic clock. Thread-safe. */
 public final class ClientRecord {
     private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_TEXT = 40;
     private static final int MAX_CERTIFICATES = 2;
 
     private StatusRequest.@Nullable Introduction introduction;
+
+    private volatile boolean checksGuards;
 
     /** When each unacknowledged invalidation was sent, by its number, oldest first. */
     private final Map<Long, Long> awaited = new LinkedHashMap<>();
@@ -32,6 +34,16 @@ public final class ClientRecord {
                 printable(given.client()),
                 printable(given.release()),
                 given.certificates().stream().limit(MAX_CERTIFICATES).toList());
+    }
+
+    /** Records the client's release, also if it has no role yet. Release 0.7.0 is the only one that connects and ignores query guards. */
+    public void setRelease(String release) {
+        checksGuards = !release.equals("0.7.0");
+    }
+
+    /** Returns whether the client is known to check query guards before it serves a query result. */
+    public boolean checksGuards() {
+        return checksGuards;
     }
 
     private static String printable(String text) {
