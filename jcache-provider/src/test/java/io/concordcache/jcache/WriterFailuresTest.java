@@ -174,6 +174,31 @@ class WriterFailuresTest extends RolesFixture {
 
     @ParameterizedTest
     @BasicRoles
+    void getAllSeesNoHalfOfAPutAllThatIsBeingWritten(StoreRole role) throws Exception {
+        open(role, writeThrough());
+        here.putAll(Map.of("j", 1, "k", 1));
+        Gate gate = new Gate();
+        database.afterWrite.set(() -> {
+            database.rows.put("j", 1);
+            gate.run();
+            database.rows.put("j", 2);
+        });
+        Call<Boolean> write = new Call<>(() -> {
+            here.putAll(Map.of("j", 2, "k", 2));
+            return true;
+        });
+        gate.awaitReached();
+        Call<Map<String, Integer>> read = new Call<>(() -> there.getAll(Set.of("j", "k")));
+        await().pollInterval(Duration.ofMillis(2))
+                .until(() -> read.isDone() || read.thread.getState() == Thread.State.TIMED_WAITING);
+        gate.release();
+
+        assertThat(write.get()).isTrue();
+        assertThat(read.get()).isEqualTo(Map.of("j", 2, "k", 2));
+    }
+
+    @ParameterizedTest
+    @BasicRoles
     void aLoadThatOutlastsTheLockOfADeadWriterIsRefused(StoreRole role) {
         open(role, writeThrough());
         CacheClient client = there.components().client;
@@ -190,6 +215,11 @@ class WriterFailuresTest extends RolesFixture {
                 });
             });
             assertThat(here.get("k")).isEqualTo(1);
+            // Each finder has sent a load fence without waiting, and the last ones may refuse the next loads too.
+            await().pollInterval(Duration.ofMillis(2)).until(() -> {
+                assertThat(here.get("k")).isEqualTo(2);
+                return here.containsKey("k");
+            });
             assertHits(here, 2);
         }
     }

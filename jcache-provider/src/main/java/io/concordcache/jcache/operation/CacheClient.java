@@ -398,14 +398,22 @@ public final class CacheClient implements LegacyKeyResolver.Entries {
         return call(() -> store.getAll(cacheId, keys, ReadLevel.LINEARIZABLE));
     }
 
-    /** Like {@link #getAll}, through the near cache. */
+    /** Like {@link #getAll}, through the near cache. Sees all changes of a cache writer or none, also if there is a loader. */
     List<@Nullable Entry> getAllCached(List<Bytes> keys) {
-        return getAllCached(keys, level);
+        List<@Nullable Entry> entries = getAllIfNear(keys, level);
+        Supplier<List<@Nullable Entry>> read = () -> store.getAll(cacheId, keys, level);
+        return entries != null ? entries : call(() -> suspended.resolveTogether(keys, read.get(), read));
     }
 
     private List<@Nullable Entry> getAllCached(List<Bytes> keys, ReadLevel of) {
+        List<@Nullable Entry> entries = getAllIfNear(keys, of);
+        return entries != null ? entries : getAll(keys, of);
+    }
+
+    /** Returns null without a near cache, and if an entry is suspended. */
+    private @Nullable List<@Nullable Entry> getAllIfNear(List<Bytes> keys, ReadLevel of) {
         List<@Nullable Entry> entries = this.<@Nullable List<@Nullable Entry>>call(() -> reader.getAll(keys, of));
-        return entries != null && !SuspendedReads.isAnySuspended(entries) ? entries : getAll(keys, of);
+        return entries != null && !SuspendedReads.isAnySuspended(entries) ? entries : null;
     }
 
     /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a read returns for entries under a {@link Suspension}. With a loader, that is a miss. Without one, the application would see
- * the entry vanish during each update, so the read first waits for the writer, for at most one operation timeout. Thread-safe.
+ * the entry vanish during each update, so the read first waits for the writer, for at most one operation timeout. So does a read whose keys
+ * must change together, because loads are not atomic. Thread-safe.
  */
 public final class SuspendedReads {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
@@ -81,10 +82,21 @@ public final class SuspendedReads {
     /** Returns the result of a read, without suspended entries. May block, and repeat the read. */
     List<@Nullable Entry> resolveAll(
             List<Bytes> keys, List<@Nullable Entry> first, Supplier<List<@Nullable Entry>> again) {
+        return resolveAll(keys, first, again, !hasLoader);
+    }
+
+    /** Like {@link #resolveAll(List, List, Supplier)}, for a caller that must see all changes of a writer or none. */
+    List<@Nullable Entry> resolveTogether(
+            List<Bytes> keys, List<@Nullable Entry> first, Supplier<List<@Nullable Entry>> again) {
+        return resolveAll(keys, first, again, !hasLoader || keys.size() > 1);
+    }
+
+    private List<@Nullable Entry> resolveAll(
+            List<Bytes> keys, List<@Nullable Entry> first, Supplier<List<@Nullable Entry>> again, boolean waits) {
         if (!isAnySuspended(first)) {
             return first;
         }
-        List<@Nullable Entry> last = hasLoader || WRITER.isBound() ? first : awaitWriters(first, again);
+        List<@Nullable Entry> last = waits && !WRITER.isBound() ? awaitWriters(first, again) : first;
         List<@Nullable Entry> shown = new ArrayList<>(last);
         for (int i = 0; i < shown.size(); i++) {
             Entry entry = shown.get(i);
