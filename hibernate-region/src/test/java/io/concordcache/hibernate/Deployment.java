@@ -61,12 +61,13 @@ public final class Deployment implements AutoCloseable {
             cluster = null;
             stores.add(MemberStore.start(MemberSettings.memory()));
         } else {
-            cluster = LocalCluster.start(1);
+            cluster = previous == null ? LocalCluster.start(1) : LocalCluster.startUnfinalized(1);
             for (int node = 0; node < (previous == null ? 2 : 1); node++) {
                 stores.add(ClientStore.connect(ClientSettings.of("concord", cluster.members())));
             }
         }
-        await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == FeatureLevel.LATEST));
+        int level = previous == null ? FeatureLevel.LATEST : FeatureLevel.MINIMUM;
+        await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == level));
     }
 
     /** Returns the store of a node, which may have any number. */

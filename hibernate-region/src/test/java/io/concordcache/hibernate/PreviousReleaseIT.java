@@ -70,7 +70,7 @@ class PreviousReleaseIT {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database =
                 Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
-        try (LocalCluster cluster = LocalCluster.start(1)) {
+        try (LocalCluster cluster = LocalCluster.startUnfinalized(1)) {
             String url = "jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/mem:shop";
             String uri = "concord://" + cluster.members().get(0).address();
             try (SessionFactory factory = Application.open(url, uri)) {

@@ -47,8 +47,8 @@ class FeatureLevelTest {
 
     @Test
     void aNewStoreStartsAtTheNewestLevel(@TempDir Path directory) {
-        assertThat(levelAfterStart("durability=memory")).isEqualTo(4);
-        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(4);
+        assertThat(levelAfterStart("durability=memory")).isEqualTo(5);
+        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(5);
     }
 
     @Test
@@ -80,6 +80,6 @@ class FeatureLevelTest {
                     .hasMessageContaining("concord upgrade finalize");
         }
         client.admin().finalizeUpgrade();
-        assertThat(client.admin().status().featureLevel()).isEqualTo(4);
+        assertThat(client.admin().status().featureLevel()).isEqualTo(5);
     }
 }

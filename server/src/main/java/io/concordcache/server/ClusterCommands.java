@@ -153,14 +153,14 @@ final class ClusterCommands {
         @Override
         public Integer call() {
             confirmation.confirm(
-                    "raise the feature level to " + FeatureLevel.LATEST + ", which releases before 0.5.0 cannot read");
+                    "raise the feature level to " + FeatureLevel.LATEST + ", which releases before 0.8.0 cannot read");
             return super.call();
         }
 
         @Override
         int run(RoutingStore store) {
             store.admin().finalizeUpgrade();
-            print("feature-level", FeatureLevel.LATEST);
+            print("feature-level", store.shardState().level());
             return 0;
         }
     }

@@ -38,7 +38,7 @@ class QueryDifferentialCanaryIT {
     void start() throws Exception {
         databases = SharedServers.take(Database.POSTGRESQL)::createDatabase;
         release = new PreviousRelease("0.7.0");
-        cluster = LocalCluster.start(1);
+        cluster = LocalCluster.startUnfinalized(1);
     }
 
     @AfterAll

@@ -1,10 +1,12 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.member.rpc.ChangeStreams;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
@@ -54,6 +56,11 @@ public final class LocalCluster implements AutoCloseable {
 
     public static LocalCluster start(int count) throws IOException {
         return start(count, settings -> settings);
+    }
+
+    /** Starts a cluster at the feature level of the previous release, as it is during a rolling upgrade. */
+    public static LocalCluster startUnfinalized(int count) throws IOException {
+        return start(count, settings -> RecordCopier.with(settings, Map.of("featureLevel", FeatureLevel.MINIMUM)));
     }
 
     public static LocalCluster start(List<Member> members) throws IOException {

@@ -119,7 +119,10 @@ final class ClientAdmin implements ClusterAdmin, ConcordRelease.Source, MemberDi
 
     @Override
     public void finalizeUpgrade() {
-        change(new AdminRequest.RaiseLevel(FeatureLevel.LATEST));
+        // Below the minimum, the members still run the previous release, whose upgrade was never finalized.
+        ClusterStatus status = status();
+        boolean isOlder = status.leader() != null && status.featureLevel() < FeatureLevel.MINIMUM;
+        change(new AdminRequest.RaiseLevel(isOlder ? FeatureLevel.MINIMUM : FeatureLevel.LATEST));
         servers.refresh(operationTimeout);
     }
 

@@ -56,7 +56,8 @@ class GoldenBytesTest {
             "snapshot-4-prefixes.hex",
             "snapshot-4-floors.hex",
             "snapshot-4-partition-expiry.hex",
-            "snapshot-4-evictions.hex");
+            "snapshot-4-evictions.hex",
+            "snapshot-5.hex");
 
     private static final String CLUSTER = "cluster";
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -335,6 +336,14 @@ class GoldenBytesTest {
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithFloors())).isEqualTo(bytes);
+    }
+
+    @Test
+    void aSnapshotKeepsLevel5(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-5.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(read.state().level()).isEqualTo(5);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineAtLevel5())).isEqualTo(bytes);
     }
 
     @Test

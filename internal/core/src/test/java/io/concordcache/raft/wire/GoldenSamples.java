@@ -201,6 +201,11 @@ final class GoldenSamples {
         return machine.apply(entry).outcomes().get(1).get(0).held();
     }
 
+    static CacheMachine machineAtLevel5() {
+        return machineAtLevel4(
+                new ControlCommand.CreateCache(CacheDefinition.named("c")), new ControlCommand.SetLevel(5));
+    }
+
     private static CacheMachine machineAtLevel4(Command... commands) {
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
         ClientId client = new ClientId(1, 2);

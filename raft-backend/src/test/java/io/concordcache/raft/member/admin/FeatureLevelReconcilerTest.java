@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.core.value.FeatureLevel;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.admin.ConcordRelease;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -31,11 +34,39 @@ class FeatureLevelReconcilerTest {
         assertThat(early.mayServe()).isTrue();
     }
 
+    /** Its leader refuses any level above the minimum while there is an obstacle. */
+    private FeatureLevelReconciler ofNewStore(AtomicReference<StoreException> obstacle) {
+        IntConsumer leader = target -> {
+            if (target > FeatureLevel.MINIMUM && obstacle.get() != null) {
+                throw obstacle.get();
+            }
+            level.set(target);
+        };
+        return new FeatureLevelReconciler(MemberSettings.AUTO_LEVEL, level::get, leader, Map::of);
+    }
+
     @Test
-    void aNewStoreRisesBesideThePreviousRelease() {
-        assertThat(beside("0.7.0", MemberSettings.AUTO_LEVEL).raiseForStart(true))
+    void aNewStoreServesWithoutAnAbsentMemberAndRisesWhenThatResponds() {
+        var obstacle = new AtomicReference<StoreException>(new StoreUnavailableException("no response from c"));
+        FeatureLevelReconciler reconciler = ofNewStore(obstacle);
+        assertThat(reconciler.raiseForStart(true)).contains("no response from c");
+        await().until(() -> reconciler.raiseForStart(true) == null);
+        assertThat(level).hasValue(FeatureLevel.MINIMUM);
+
+        obstacle.set(null);
+        reconciler.reconcile();
+
+        await().until(() -> level.get() == FeatureLevel.LATEST);
+    }
+
+    @Test
+    void aNewStoreBesideThePreviousReleaseServesAtOnceAtItsLevel() {
+        var refusal = new RequestRejectedException(RequestRejectedException.Reason.NO_CLUSTER, "upgrade b");
+
+        assertThat(ofNewStore(new AtomicReference<>(refusal)).raiseForStart(true))
                 .isNull();
-        assertThat(level).hasValue(FeatureLevel.LATEST);
+
+        assertThat(level).hasValue(FeatureLevel.MINIMUM);
     }
 
     @Test
