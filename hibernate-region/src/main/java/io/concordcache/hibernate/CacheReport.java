@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The hits, misses by reason, and verified and wrong hits of one session factory since its start; see {@code docs/hibernate.md}.
+ * The hits, misses by reason, and verified and wrong hits of one session factory since its start or the last {@link #reset}; see {@code docs/hibernate.md}.
  * Immutable.
  *
  * <p>With {@code hibernate.cache.concord.verify} set, Concord compares cache hits with the database. This call at the
@@ -22,8 +23,12 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 public final class CacheReport {
     private final UsageSnapshot usage;
 
-    private CacheReport(UsageSnapshot usage) {
-        this.usage = usage;
+    /** Includes those before a reset. */
+    private final long allWrongHits;
+
+    private CacheReport(UsageSnapshot sinceStart, @Nullable UsageSnapshot atReset) {
+        usage = sinceStart.since(atReset);
+        allWrongHits = sinceStart.total(RoleUse::wrongHits);
     }
 
     /**
@@ -33,6 +38,22 @@ public final class CacheReport {
      * @throws IllegalStateException if it is closed, or Concord is not its second-level cache
      */
     public static CacheReport of(EntityManagerFactory factory) {
+        SessionFactoryCache cache = cacheOf(factory);
+        UsageSnapshot atReset = cache.usageAtReset();
+        return new CacheReport(cache.usage(), atReset);
+    }
+
+    /**
+     * Lets later reports of this factory count from zero. Meters, Hibernate's statistics and the cached data are not affected.
+     *
+     * @param factory not null; may be a container's proxy
+     * @throws IllegalStateException if it is closed, or Concord is not its second-level cache
+     */
+    public static void reset(EntityManagerFactory factory) {
+        cacheOf(factory).resetUsage();
+    }
+
+    private static SessionFactoryCache cacheOf(EntityManagerFactory factory) {
         if (!factory.isOpen()) {
             throw new IllegalStateException("the session factory is closed");
         }
@@ -41,12 +62,17 @@ public final class CacheReport {
         if (regions == null) {
             throw new IllegalStateException("Concord is not the second-level cache of this session factory");
         }
-        return new CacheReport(regions.cacheOf(sessions).usage());
+        return regions.cacheOf(sessions);
     }
 
     /** Returns all roles and query regions in the order of their loss: by wrong hits, then those with a remedy, then by misses. */
     public List<RoleUse> roles() {
         return usage.roles();
+    }
+
+    /** Returns up to 512 of the most frequent selects, whether or not they are cached, in the order of their misses. */
+    public List<QueryUse> queries() {
+        return usage.queries();
     }
 
     /** Returns the counts for a {@link RoleUse#role}, or nothing if it is not cached. */
@@ -81,10 +107,10 @@ public final class CacheReport {
      * Fails a test suite that has shown nothing about the cache, or has met a wrong hit.
      *
      * @param roles the {@linkplain RoleUse#role names} of roles that must each have a verified hit; not null
-     * @throws IllegalStateException with this report, if a hit was wrong, or none was compared with the database
+     * @throws IllegalStateException with this report, if a hit was wrong, even before a reset, or none was compared with the database
      */
     public void requireVerified(String... roles) {
-        if (wrongHits() > 0) {
+        if (allWrongHits > 0) {
             throw failure("Cache hits differed from the database");
         }
         String remedy = usage.isTrial()
@@ -107,7 +133,7 @@ public final class CacheReport {
         return new IllegalStateException(message + " (see docs/verify.md)\n" + this);
     }
 
-    /** Returns a few lines for each role that was used, and one for the others. The format may change. */
+    /** Returns a few lines for each role that was used, one for the others, and a few for each of the queries with the most misses. The format may change. */
     @Override
     public String toString() {
         return ReportText.of(usage);

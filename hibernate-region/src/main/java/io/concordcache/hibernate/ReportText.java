@@ -7,15 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Formats the cache report. */
 final class ReportText {
+    private static final int MAX_QUERIES = 20;
+
+    /** The columns of an entity would hide the rest of its query. */
+    private static final Pattern LONG_SELECT_LIST =
+            Pattern.compile("(?i)^(select (?:distinct )?[^ ,]++,)[^ ]{40,}+( from )");
+
     private ReportText() {}
 
     static String of(UsageSnapshot report) {
         if (report.roles().isEmpty()) {
-            return "Nothing is cached";
+            return "Nothing is cached" + queries(report.queries());
         }
         StringBuilder text = new StringBuilder(report.isTrial() ? trialSummary(report) : "");
         List<RoleUse> neverAsked = new ArrayList<>();
@@ -33,8 +40,27 @@ final class ReportText {
                         "Hibernate never asks for these, because of @TenantId or an auto-enabled filter", neverAsked))
                 .append(names("Not looked up so far", unused))
                 .append(counts("clears", sum(unused, report::clears))) // they cause misses on other instances
+                .append(queries(report.queries()))
                 .toString()
                 .strip();
+    }
+
+    private static String queries(List<QueryUse> queries) {
+        StringBuilder text = new StringBuilder();
+        for (QueryUse query : queries.subList(0, Math.min(queries.size(), MAX_QUERIES))) {
+            text.append("\n[" + LONG_SELECT_LIST.matcher(query.sql()).replaceFirst("$1...$2") + "]: hits "
+                            + query.hits() + ", misses " + query.totalMisses())
+                    .append(query.cause()
+                            .map(cause -> "\n  most common cause: " + cause)
+                            .orElse(""))
+                    .append(query.remedy()
+                            .map(remedy -> "\n  remedy: " + remedy)
+                            .orElse(""));
+        }
+        if (queries.size() > MAX_QUERIES) {
+            text.append("\nQueries that are not shown: " + (queries.size() - MAX_QUERIES));
+        }
+        return text.toString();
     }
 
     /** Says how much a trial has checked, and what it could not. */

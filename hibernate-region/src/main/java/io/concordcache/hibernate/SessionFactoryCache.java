@@ -43,6 +43,7 @@ import io.concordcache.hibernate.read.PrimaryFallback;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.region.MissReporter;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.Suspensions;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
@@ -52,6 +53,7 @@ import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
@@ -114,6 +116,8 @@ final class SessionFactoryCache implements RegionContext {
     private final RewrittenTables rewrites = new RewrittenTables(
             () -> SqlSyntax.of(sessionFactory().getJdbcServices().getDialect()),
             role -> mapping().sourcesOf(role));
+    private final MissReporter misses = new MissReporter(
+            this::store, () -> SqlSyntax.of(sessionFactory().getJdbcServices().getDialect()));
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
@@ -126,6 +130,7 @@ final class SessionFactoryCache implements RegionContext {
     private volatile AutomaticMapping automatic = AutomaticMapping.NONE;
     private final AtomicBoolean hasIgnoredHint = new AtomicBoolean();
     private volatile Set<String> neverAskedRoles = Set.of();
+    private volatile @Nullable UsageSnapshot usageAtReset;
     private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
 
@@ -391,6 +396,11 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     @Override
+    public MissReporter misses() {
+        return misses;
+    }
+
+    @Override
     public RewrittenTables rewrites() {
         return rewrites;
     }
@@ -452,6 +462,17 @@ final class SessionFactoryCache implements RegionContext {
         synchronized (regions) {
             return new UsageSnapshot(this, regions, neverAskedRoles);
         }
+    }
+
+    /** Returns null if the report has never been reset. */
+    @Nullable
+    UsageSnapshot usageAtReset() {
+        return usageAtReset;
+    }
+
+    void resetUsage() {
+        misses.queries().reset();
+        usageAtReset = usage();
     }
 
     StatementListener invalidator() {
@@ -576,7 +597,7 @@ final class SessionFactoryCache implements RegionContext {
         if (joined != null) {
             joined.close();
         }
-        logTrial();
+        logUsage();
         LeaseService service = lease;
         if (service != null) {
             service.close();
@@ -598,10 +619,13 @@ final class SessionFactoryCache implements RegionContext {
                 .join();
     }
 
-    private void logTrial() {
+    private void logUsage() {
         synchronized (regions) {
             if (isReady && settings.verify().isTrial()) {
                 LOG.info("{}", ReportText.trialSummary(usage()));
+            }
+            if (isReady && MissLog.isOn()) {
+                MissLog.write("The cache report:\n" + ReportText.of(usage().since(usageAtReset)));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.concordcache.spring;
 
 import io.concordcache.hibernate.CacheReport;
+import io.concordcache.hibernate.QueryUse;
 import io.concordcache.raft.store.RoleUse;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
@@ -31,6 +33,14 @@ class CacheReportEndpoint {
         return Map.of("factories", factories);
     }
 
+    /** Lets the reports count from zero. */
+    @DeleteOperation
+    public void reset() {
+        beans.getBeansOfType(EntityManagerFactory.class, false, true).values().stream()
+                .filter(factory -> reportOf(factory).isPresent())
+                .forEach(CacheReport::reset);
+    }
+
     private static Optional<CacheReport> reportOf(EntityManagerFactory factory) {
         try {
             return Optional.of(CacheReport.of(factory));
@@ -42,7 +52,19 @@ class CacheReportEndpoint {
     private static Map<String, Object> describe(CacheReport report) {
         return Map.of(
                 "roles",
-                report.roles().stream().map(role -> describe(report, role)).toList());
+                report.roles().stream().map(role -> describe(report, role)).toList(),
+                "queries",
+                report.queries().stream().map(CacheReportEndpoint::describe).toList());
+    }
+
+    private static Map<String, Object> describe(QueryUse query) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("sql", query.sql());
+        fields.put("hits", query.hits());
+        fields.put("misses", query.misses());
+        query.cause().ifPresent(cause -> fields.put("cause", cause));
+        query.remedy().ifPresent(remedy -> fields.put("remedy", remedy));
+        return fields;
     }
 
     private static Map<String, Object> describe(CacheReport report, RoleUse role) {

@@ -174,15 +174,28 @@ class HibernateTest {
                 .run(context -> {
                     readTwice(context.getBean(EntityManagerFactory.class));
 
-                    assertThat(context.getBean(JmxEndpointsSupplier.class).getEndpoints())
-                            .singleElement()
-                            .extracting(endpoint -> endpoint.getOperations()
-                                    .iterator()
-                                    .next()
-                                    .invoke(new InvocationContext(SecurityContext.NONE, Map.of())))
-                            .asString()
-                            .contains(expected);
+                    inTransaction(
+                            context.getBean(EntityManagerFactory.class),
+                            manager ->
+                                    manager.createNativeQuery("select 'secret'").getResultList());
+                    JmxEndpointsSupplier endpoints = context.getBean(JmxEndpointsSupplier.class);
+
+                    String report = invoke(endpoints, "report");
+                    assertThat(report).contains(expected).doesNotContain("secret");
+                    assertThat(report.contains(
+                                    "{sql=select ?, hits=0, misses={uncached-query=1}, cause=uncached-query}"))
+                            .isEqualTo(isEnabled);
+                    invoke(endpoints, "reset");
+                    assertThat(invoke(endpoints, "report")).doesNotContain("hits=1", "absent", "sql=");
                 });
+    }
+
+    private static String invoke(JmxEndpointsSupplier endpoints, String name) {
+        return String.valueOf(endpoints.getEndpoints().iterator().next().getOperations().stream()
+                .filter(operation -> operation.getName().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .invoke(new InvocationContext(SecurityContext.NONE, Map.of())));
     }
 
     static Statistics readTwice(EntityManagerFactory factory) {

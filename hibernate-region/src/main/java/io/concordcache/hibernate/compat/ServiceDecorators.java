@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
@@ -124,6 +125,17 @@ public final class ServiceDecorators {
         @Override
         public BoundValues values(String table) {
             return BoundValues.of(executor.getJdbcValueBindings().getBindingGroup(table));
+        }
+
+        @Override
+        public String sql() {
+            return IntStream.range(0, operations.getNumberOfOperations())
+                    .mapToObj(i -> Coupling.MUTATION_OPERATION.getOrNull(operations, i))
+                    .map(each -> each != null && Coupling.MUTATION_SQL.isMemberOf(each)
+                            ? (String) Coupling.MUTATION_SQL.get(each)
+                            : "")
+                    .filter(sql -> !sql.isEmpty())
+                    .collect(Collectors.joining("; "));
         }
 
         @Override

@@ -74,6 +74,7 @@ public final class DomainReader {
             role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
         }
         if (role.sample(session, key)) {
+            role.counters().onSample();
             if (starting != null) {
                 starting.abandon();
             }
@@ -146,7 +147,7 @@ public final class DomainReader {
         BaseRegion region = role.region();
         RegionReads reads = TransactionSync.of(session).reads().of(region);
         if (reads.wasLastReadAMiss() && isTransienceCheck(session, key)) {
-            return MissReason.ABSENT;
+            return MissReason.NOT_AWAITED;
         }
         if (!isNaturalId(key) && reads.isWorthPrefetching(key.bytes())) {
             prefetchPending(role, session, key);
@@ -154,7 +155,7 @@ public final class DomainReader {
         if (region.reader().isLocal(key.bytes())) {
             return role.lookUp(session, key.bytes(), true);
         }
-        Object value = region.context().store().isSlow() ? MissReason.STORE_SLOW : MissReason.ABSENT;
+        Object value = region.context().store().isSlow() ? MissReason.STORE_SLOW : MissReason.NOT_AWAITED;
         if (reads.isWorthAsking(key.bytes())) {
             if (reads.isFirstRoundTrip()) {
                 prefetchCollections(session, key);

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.hibernate.store.UnlockIndex;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.raft.config.DefinitionRequest;
@@ -67,7 +68,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     private final String name;
     private final RegionSettings.Kind kind;
     private final String cacheName;
-    private final RegionCounters counters = new RegionCounters(this::readerIfOpen);
+    private final RegionCounters counters;
 
     private final StoreCacheHandle<OpenCache> handle = new StoreCacheHandle<>();
 
@@ -80,6 +81,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         this.context = context;
         this.name = name;
         this.kind = kind;
+        counters = new RegionCounters(this::readerIfOpen, context.misses());
         cacheName = CacheDefinition.nameOfRegion(context.qualify(name));
     }
 
@@ -297,13 +299,23 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         counters.onClear(prefix, cause.missReason());
     }
 
+    @Override
+    public final void recordWrite(Bytes key, TracedWrite write) {
+        counters.onWrite(key, write);
+    }
+
+    @Override
+    public final void recordRoleWrite(Bytes prefix, boolean isAll, TracedWrite write) {
+        counters.onRoleWrite(prefix, isAll, write);
+    }
+
     private @Nullable RegionReader readerIfOpen() {
         OpenCache from = handle.current();
         return from == null ? null : from.reader;
     }
 
     /** Returns the counts of the region's roles. Timestamps have none, because their lookups are part of a query's. */
-    public final List<RoleUse> roleUses() {
+    public List<RoleUse> roleUses() {
         return isTimestamps() ? List.of() : counters.uses(cacheName);
     }
 
@@ -357,9 +369,10 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         } else {
             lookups.measure(reader().prefetch(List.of(key)), found -> found.getFirst() != null);
             writer().forgetSent(key);
-            value = onAbsent(opened(), key);
+            MissReason absence = onAbsent(opened(), key);
+            value = absence == MissReason.ABSENT ? MissReason.NOT_AWAITED : absence;
         }
-        if (value == MissReason.ABSENT) {
+        if (value == MissReason.ABSENT || value == MissReason.NOT_AWAITED) {
             session.timeStatement(lookups::recordStatement);
         }
         return value;
@@ -427,6 +440,7 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
     @Override
     public final void invalidate(Bytes key) {
         store().execute(this, cacheId -> new LoadCommand.Invalidate(new Slot(cacheId, key)));
+        counters.onEviction(key);
         writer().forgetSent(key);
     }
 

@@ -9,12 +9,16 @@ import io.concordcache.hibernate.guard.GuardLayout;
 import io.concordcache.hibernate.guard.GuardLayouts;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.transaction.QueryOutcome;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
+import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.metrics.MissReason;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,7 @@ public final class GuardRegion extends BaseRegion {
     private record Table(RoleHandle role, List<Bytes> spaces) {}
 
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
+    private final RoleCounters history = counters().of(RegionConfiguration.GUARDS);
     private volatile @Nullable GuardLayouts layouts;
 
     public GuardRegion(RegionContext context) {
@@ -41,6 +46,12 @@ public final class GuardRegion extends BaseRegion {
     @Override
     boolean isOptional() {
         return true;
+    }
+
+    /** Their lookups are part of a query's. */
+    @Override
+    public List<RoleUse> roleUses() {
+        return List.of();
     }
 
     /** Returns null until the schema is known. */
@@ -150,6 +161,36 @@ public final class GuardRegion extends BaseRegion {
             }
         }
         return null;
+    }
+
+    /** Records why a guard has not proven a result current. Sends no request. */
+    void explain(Guard guard, QueryOutcome outcome) {
+        if (!isUsable() || store().isSlow()) {
+            outcome.reject(isUsable() ? MissReason.STORE_SLOW : MissReason.STORE_UNAVAILABLE, null, null);
+            return;
+        }
+        Entry entry = reader().peekEntry(guard.key());
+        if (sinceOf(entry) <= outcome.resultTime()) {
+            outcome.reject(MissReason.BYPASSED_ISOLATION, describe(guard), null);
+        } else if (entry == null && reader().absenceCause(Bytes.EMPTY, guard.key(), false) != MissReason.ABSENT) {
+            outcome.reject(MissReason.OUTDATED, "the store has evicted a guard of table " + guard.table(), null);
+        } else {
+            outcome.reject(
+                    MissReason.OUTDATED,
+                    describe(guard),
+                    MissLog.isOn() ? history.writerSince(guard.key(), outcome.resultTime()) : null);
+        }
+    }
+
+    private static String describe(Guard guard) {
+        String change = switch (guard.change()) {
+            case Guard.ANY -> "any column of " + guard.table();
+            case Guard.ROWS -> "a row more or less in " + guard.table();
+            default -> guard.table() + "." + guard.change();
+        };
+        return guard.column() == null
+                ? change
+                : change + ", in the rows with " + (guard.isWildcard() ? "any " : "this ") + guard.column();
     }
 
     /** Reads guards into the near cache, with one round trip. */

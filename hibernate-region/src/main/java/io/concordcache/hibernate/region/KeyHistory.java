@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.raft.core.KeyMarks;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.metrics.MissReason;
@@ -22,6 +23,15 @@ final class KeyHistory {
     private final MissReason[] endings = new MissReason[KeyMarks.MAX_MARK + 1];
 
     private final Set<MissReason> ownClears = EnumSet.noneOf(MissReason.class);
+
+    /** Who has ended each generation, if that is known. */
+    private final @Nullable TracedWrite[] enders = new TracedWrite[KeyMarks.MAX_MARK + 1];
+
+    private final KeyWrites writes = new KeyWrites();
+
+    /** The last statement of this node that has asked for a clear. */
+    private @Nullable TracedWrite clearing;
+
     private int generation = 1;
     private boolean isGenerationEmpty = true;
     private long storeClears;
@@ -33,7 +43,19 @@ final class KeyHistory {
 
     void onClear(MissReason reason) {
         ownClears.add(reason);
-        endGeneration(reason);
+        endGeneration(reason, clearingOr(TracedWrite.endedAt(0)));
+    }
+
+    KeyWrites writes() {
+        return writes;
+    }
+
+    void beforeClear(TracedWrite write) {
+        clearing = write;
+    }
+
+    private TracedWrite clearingOr(TracedWrite other) {
+        return clearing != null && clearing.isInProgress() ? clearing : other;
     }
 
     /**
@@ -43,20 +65,29 @@ final class KeyHistory {
      */
     void onStoreClears(long count, MissReason likely) {
         if (count > storeClears && !isGenerationEmpty) {
-            endGeneration(ownClears.contains(likely) ? likely : MissReason.CLEARED);
+            endGeneration(ownClears.contains(likely) ? likely : MissReason.CLEARED, clearingOr(TracedWrite.FOREIGN));
         }
         storeClears = count;
     }
 
     /** A concurrent reader may have noticed this node's clear in the store, before its cause is recorded. */
-    private void endGeneration(MissReason reason) {
-        if (isGenerationEmpty) {
-            endings[generation == 1 ? KeyMarks.MAX_MARK : generation - 1] = reason;
-        } else {
-            endings[generation] = reason;
+    private void endGeneration(MissReason reason, TracedWrite write) {
+        int ended = !isGenerationEmpty ? generation : generation == 1 ? KeyMarks.MAX_MARK : generation - 1;
+        endings[ended] = reason;
+        enders[ended] = write;
+        if (!isGenerationEmpty) {
             generation = generation % KeyMarks.MAX_MARK + 1;
             isGenerationEmpty = true;
         }
+    }
+
+    /** Returns the write or clear that has removed a key, or null if that is unknown. Precedes {@link #onAbsent}. */
+    @Nullable
+    TracedWrite removerOf(Bytes key, long tracedSince) {
+        int cachedIn = cached.get(key);
+        return cachedIn == KeyMarks.NONE || cachedIn == generation
+                ? writes.causeOfAbsence(key, tracedSince)
+                : enders[cachedIn];
     }
 
     /** Returns the reason for a miss, or null if only the store can know it. A removal explains only the first miss that follows. */

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
     private final ValueTag tag;
     private final RoleCounters lookups;
+    private final ResultCounters results;
     private final QueryLookups remote = new QueryLookups();
     private final @Nullable HitSampler sampler;
     private final boolean holdsLoads;
@@ -54,6 +55,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         holdsLoads = name.equals(KeyedLoads.REGION);
         tag = new ValueTag(context, CacheMapping::querySignature);
         lookups = counters().of(name);
+        results = new ResultCounters(lookups, context.misses());
     }
 
     /** Returns null if the session may use the region. A query's key lacks the point in history at which its session reads. */
@@ -98,7 +100,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         // These checks are repeated, because they must follow the snapshot.
         if (!isUpToDate(result, query, session) || brokenGuard(result, query, session) != null) {
-            return query.staleReason();
+            return MissReason.OUTDATED;
         }
         List<String> tables = TimestampsRegionImpl.tablesOf(query).stream()
                 .filter(this::isBaseTable)
@@ -129,23 +131,25 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         MissReason bypass = bypassReason(session);
         ReadView view = TransactionSync.of(session).view();
         if (bypass != null || !(view.lacksSnapshot() || view.allowsHits())) {
-            lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
+            results.miss(
+                    TransactionSync.of(session).reads().query(),
+                    bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }
         SessionReads.Query query = queryOf(session);
         if (!context().rewrites().allowHit(session, query.statement().getSqlString())) {
-            lookups.miss(MissReason.BYPASSED_VISIBILITY);
+            results.miss(query, MissReason.BYPASSED_VISIBILITY);
             return null;
         }
         if (!allowsHits()) {
-            lookups.miss(MissReason.BYPASSED_OUTBOX_LEASE);
+            results.miss(query, MissReason.BYPASSED_OUTBOX_LEASE);
             return null;
         }
         Bytes name = keyOf(query);
         boolean isLocal = prepareRead(name);
         if (writer().isLoadedByOthers(name)) {
             query.omitResult(); // or each put would cause the misses that send the next
-            lookups.miss(MissReason.ABSENT);
+            results.miss(query, MissReason.NOT_AWAITED);
             return null;
         }
         if (!isLocal
@@ -161,23 +165,30 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         remote.ofResults(query),
                         TransactionSync.of(session).reads(),
                         () -> lookUp(name, tag.get(), false, version -> true));
+        if (!(result instanceof MissReason)) {
+            query.outcome().setResultTime(QueryCacheInternals.timestamp(result));
+        }
         if (!(result instanceof MissReason)
                 && context().writeBackGuard() instanceof WriteBackGuard guard
                 && !guard.allowsResult(session, result)) {
-            lookups.miss(MissReason.BYPASSED_UNSAFE_HIT);
+            results.miss(query, MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
         if (!(result instanceof MissReason) && fixSnapshot(result, query, session) instanceof MissReason reason) {
-            lookups.miss(reason);
+            if (reason == MissReason.OUTDATED) {
+                results.rejected(query);
+            } else {
+                results.miss(query, reason);
+            }
             return null;
         }
         if (!(result instanceof MissReason) && brokenGuard(result, query, session) != null) {
             var _ = isUpToDate(result, query, session); // a space may have a better reason
-            lookups.miss(query.staleReason());
+            results.rejected(query);
             return null;
         }
         if (result instanceof MissReason || !isWorthServing.test(session, result)) {
-            lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
+            results.miss(query, result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
             if (result == MissReason.TOO_LARGE) {
                 query.snapshots().disable();
             } else if (isLarge(result) && isUpToDate(result, query, session)) {
@@ -186,22 +197,22 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             return null;
         }
         if (hasFurtherSpaces(query) && !isUpToDate(result, query, session)) {
-            lookups.miss(query.staleReason());
+            results.rejected(query);
             return null;
         }
         if (sampler != null && sampler.isDue(lookups)) {
             if (!isUpToDate(result, query, session)) {
-                lookups.miss(query.staleReason());
+                results.rejected(query);
                 return null;
             }
             if (sampler.sampleResult(session, new HitSampler.Hit(this, lookups, name, tag.get()))) {
-                lookups.hit(isLocal);
+                results.sample(query, isLocal);
                 return null;
             }
         }
         TransactionSync.of(session).origin().onUnofferedRows();
         query.setServedResultTime(QueryCacheInternals.timestamp(result));
-        query.setOnEnd(() -> lookups.hit(isLocal)); // unless Hibernate finds the result stale, and replaces it
+        query.setOnEnd(() -> results.end(query, isLocal)); // unless Hibernate finds the result stale, and replaces it
         return result;
     }
 
@@ -210,7 +221,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query != null && query.setOnEnd(null)) {
-            lookups.miss(query.staleReason());
+            results.rejected(query);
         }
         List<Object> rows = QueryCacheInternals.rows(value);
         if (query != null && rows != null) {
@@ -333,10 +344,14 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     private static @Nullable Guard brokenGuard(
             Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
         GuardRegion region = guardsOf(session);
-        return region.firstBroken(
+        Guard broken = region.firstBroken(
                 region.guardsOf(query),
                 QueryCacheInternals.timestamp(result),
                 TransactionSync.of(session).view());
+        if (broken != null) {
+            region.explain(broken, query.outcome());
+        }
+        return broken;
     }
 
     /** Checks the spaces, but not the guards. */

@@ -60,6 +60,8 @@ public interface RegionContext {
 
     Suspensions suspensions();
 
+    MissReporter misses();
+
     RewrittenTables rewrites();
 
     /** Returns whether all hits are verified. */

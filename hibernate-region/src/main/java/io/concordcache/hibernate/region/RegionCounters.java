@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.store.MissLog;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
@@ -22,17 +24,19 @@ public final class RegionCounters implements AutoCloseable {
     private final LongAdder waitedNanos = new LongAdder();
 
     private final Supplier<@Nullable RemovalSource> reader;
+    private final MissReporter reporter;
     private CacheStore.@Nullable Subscription registration;
     private boolean isClosed;
 
     /** @param reader returns null until the region is open */
-    RegionCounters(Supplier<@Nullable RemovalSource> reader) {
+    RegionCounters(Supplier<@Nullable RemovalSource> reader, MissReporter reporter) {
+        this.reporter = reporter;
         this.reader = reader;
     }
 
     /** Returns the counters of a role, which the caller should keep. */
     public RoleCounters of(String role) {
-        return roles.computeIfAbsent(role, first -> new RoleCounters(role, reader));
+        return roles.computeIfAbsent(role, first -> new RoleCounters(role, reader, reporter));
     }
 
     void onCached(Bytes key) {
@@ -41,6 +45,30 @@ public final class RegionCounters implements AutoCloseable {
 
     void onLoadOutcome(Bytes key, boolean hasMetWriter) {
         withRoleOf(key, role -> role.onLoadOutcome(key, hasMetWriter));
+    }
+
+    /** Follows {@link #onCached} if the store has refused the load with this timestamp. */
+    void onRefused(Bytes key, long loaded) {
+        if (MissLog.isOn()) {
+            withRoleOf(key, role -> role.onRefused(key, loaded));
+        }
+    }
+
+    void onWrite(Bytes key, TracedWrite write) {
+        withRoleOf(key, role -> role.onWrite(key, write));
+    }
+
+    /** Records that this node removes an entry outside any transaction. */
+    void onEviction(Bytes key) {
+        if (MissLog.isOn()) {
+            onWrite(key, TracedWrite.endedAt(reporter.now() + 1));
+        }
+    }
+
+    void onRoleWrite(Bytes prefix, boolean isAll, TracedWrite write) {
+        roles.values().stream()
+                .filter(role -> role.prefix().startsWith(prefix))
+                .forEach(role -> role.onRoleWrite(isAll, write));
     }
 
     private void withRoleOf(Bytes key, Consumer<RoleCounters> action) {

@@ -160,6 +160,9 @@ public final class RegionWriter {
                 .add(region, load, transaction.view().nextLoad(load.began()))
                 .thenCompose(outcomes -> {
                     counters.onLoadOutcome(key, hasMetWriter(load, lagMillis, outcomes.get(0)));
+                    if (!outcomes.get(0).held()) {
+                        counters.onRefused(key, load.began());
+                    }
                     monitor(load.began(), lagMillis, outcomes.get(0));
                     CompletableFuture<Void> next = followUp.apply(outcomes.get(0));
                     return next == null
@@ -235,6 +238,7 @@ public final class RegionWriter {
     public void discard(Bytes key) {
         store.loads().flush();
         forgetSent(key);
+        counters.onEviction(key);
         if (offer(key, eviction(key))) {
             return;
         }
@@ -249,6 +253,7 @@ public final class RegionWriter {
     void discardAll(List<Bytes> keys) {
         store.loads().flush();
         keys.forEach(this::forgetSent);
+        keys.forEach(counters::onEviction);
         for (int from = 0; from < keys.size(); from += MAX_BATCH) {
             List<Bytes> part = keys.subList(from, Math.min(keys.size(), from + MAX_BATCH));
             PendingWrite batch = PendingWrite.awaitedByAll(evictAll(part), false);

@@ -1,6 +1,9 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.store.MissLog;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.metrics.MissReason;
 import java.util.Collections;
@@ -32,6 +35,8 @@ public final class RoleCounters {
     /** Returns null until the region is open. */
     private final Supplier<@Nullable RemovalSource> reader;
 
+    private final MissReporter reporter;
+
     private volatile Bytes prefix = Bytes.EMPTY;
     private volatile MissReason presumedClear = MissReason.CLEARED;
 
@@ -45,7 +50,8 @@ public final class RoleCounters {
     /** Only these misses may still get another reason, so that no reported count decreases. */
     private long unreportedAbsences;
 
-    RoleCounters(String role, Supplier<@Nullable RemovalSource> reader) {
+    RoleCounters(String role, Supplier<@Nullable RemovalSource> reader, MissReporter reporter) {
+        this.reporter = reporter;
         this.role = role;
         this.reader = reader;
     }
@@ -80,22 +86,81 @@ public final class RoleCounters {
         (isLocal ? localHits : remoteHits).increment();
     }
 
-    public synchronized void miss(MissReason reason) {
+    /** Counts and logs a miss of an entity, collection or natural id. */
+    public void miss(MissReason reason) {
+        count(reason);
+        reporter.onRoleMiss(role, reason, null);
+    }
+
+    /** The same for a key that was looked up. */
+    public void miss(MissReason reason, Bytes key) {
+        TracedWrite remover = MissLog.isOn() && mayBeAbsent(reason) ? removerOf(key) : null;
+        MissReason cause = count(reason, key);
+        boolean isByWrite =
+                cause != MissReason.EVICTED && cause != MissReason.EXPIRED && cause != MissReason.NOT_AWAITED;
+        reporter.onRoleMiss(role, cause, isByWrite ? remover : null);
+    }
+
+    private static boolean mayBeAbsent(MissReason reason) {
+        return reason == MissReason.ABSENT || reason == MissReason.NOT_AWAITED;
+    }
+
+    /** Logs a hit that the database answers, to verify it. */
+    public void onSample() {
+        reporter.onRoleSample(role);
+    }
+
+    synchronized void count(MissReason reason) {
         misses.merge(reason, 1L, Long::sum);
         if (reason == MissReason.ABSENT) {
             unreportedAbsences++;
         }
     }
 
-    /** Counts a miss of a key that was looked up. An absence may be explained by a clear, by the store, or later by the outcome of the load. */
-    public void miss(MissReason reason, Bytes key) {
-        MissReason cause = reason == MissReason.ABSENT ? explainAbsence(key) : reason;
+    /** Counts a miss of a key that was looked up, and returns its reason. An absence may be explained by a clear, by the store, or later by the outcome of the load. */
+    MissReason count(MissReason reason, Bytes key) {
+        MissReason explained = mayBeAbsent(reason) ? explainAbsence(key) : reason;
+        MissReason cause = explained == MissReason.ABSENT ? reason : explained;
         synchronized (this) {
             if (cause == MissReason.ABSENT) {
                 history.onCountedAsAbsent(key);
             }
-            miss(cause);
+            count(cause);
         }
+        return cause;
+    }
+
+    private @Nullable TracedWrite removerOf(Bytes key) {
+        long clears = storeClears();
+        long tracedSince = reporter.tracedSince();
+        synchronized (this) {
+            history.onStoreClears(clears, presumedClear);
+            return history.removerOf(key, tracedSince);
+        }
+    }
+
+    /** See {@link KeyWrites#causeSince}. */
+    @Nullable
+    TracedWrite writerSince(Bytes key, long loaded) {
+        long tracedSince = reporter.tracedSince();
+        synchronized (this) {
+            return history.writes().causeSince(key, loaded, tracedSince);
+        }
+    }
+
+    synchronized void onWrite(Bytes key, TracedWrite write) {
+        history.writes().onWrite(key, write);
+    }
+
+    synchronized void onRoleWrite(boolean isAll, TracedWrite write) {
+        history.writes().onUnlistedWrite(write);
+        if (isAll) {
+            history.beforeClear(write);
+        }
+    }
+
+    synchronized void onRefused(Bytes key, long loaded) {
+        history.writes().onRefused(key, loaded);
     }
 
     private MissReason explainAbsence(Bytes key) {
@@ -114,9 +179,15 @@ public final class RoleCounters {
 
     void onCached(Bytes key) {
         long clears = storeClears();
+        long now = MissLog.isOn() ? reporter.now() : Stamp.ZERO;
         synchronized (this) {
             history.onStoreClears(clears, presumedClear);
             history.onCached(key);
+            if (now == Stamp.ZERO) {
+                history.writes().forgetAll();
+            } else {
+                history.writes().onCached(key, now);
+            }
         }
     }
 
@@ -134,7 +205,7 @@ public final class RoleCounters {
         if (history.onLoadOutcome(key) && hasMetWriter && unreportedAbsences > 0) {
             unreportedAbsences--;
             misses.merge(MissReason.ABSENT, -1L, Long::sum);
-            miss(MissReason.LOCKED);
+            count(MissReason.LOCKED);
         }
     }
 

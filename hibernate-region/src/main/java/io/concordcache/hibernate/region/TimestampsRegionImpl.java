@@ -6,7 +6,9 @@ import io.concordcache.hibernate.guard.GuardLayout;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -87,43 +89,51 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         Bytes space = KeyCodec.ofQuerySpace(key);
         TransactionSync transaction = TransactionSync.of(session);
         if (isExcluded(key) || context().mapping().limitations().isBypassedSpace(key)) {
-            return unknown(transaction, MissReason.BYPASSED_EXCLUDED_TABLE);
+            return unknown(transaction, key, MissReason.BYPASSED_EXCLUDED_TABLE);
         }
         if (!isUsable()) {
-            return unknown(transaction, MissReason.STORE_UNAVAILABLE);
+            return unknown(transaction, key, MissReason.STORE_UNAVAILABLE);
         }
         if (!allowsHits()) {
-            return unknown(transaction, MissReason.BYPASSED_OUTBOX_LEASE);
+            return unknown(transaction, key, MissReason.BYPASSED_OUTBOX_LEASE);
         }
         if (context().suspensions().covers(key)) {
-            return unknown(transaction, MissReason.CLEARED_WRONG_HIT);
+            return unknown(transaction, key, MissReason.CLEARED_WRONG_HIT);
         }
         if (!context().writers().allowsSpace(this, space)) {
-            return unknown(transaction, MissReason.OTHER_MAPPING);
+            return unknown(transaction, key, MissReason.OTHER_MAPPING);
         }
         if (transaction.pending().coverSpace(this, space) || isUncommitted(space)) {
-            return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
+            return unknown(transaction, key, MissReason.BYPASSED_OWN_WRITE);
         }
         MissReason bypass = context().freshness().bypassReasonOfSpace(String.valueOf(key), session);
         if (bypass != null) {
-            return unknown(transaction, bypass);
+            return unknown(transaction, key, bypass);
         }
         boolean isLocal = prepareRead(space);
         if (writer().isOverdue(space)) {
-            lookups.miss(MissReason.STORE_SLOW);
-            return unknown(transaction, MissReason.STORE_SLOW);
+            lookups.count(MissReason.STORE_SLOW);
+            return unknown(transaction, key, MissReason.STORE_SLOW);
         }
         Entry entry = isLocal
                 ? reader().entry(space)
                 : readRemote(space, transaction.reads().query());
         if (entry != null) {
             lookups.hit(isLocal);
-            return transaction.view().shows(entry.version()) ? entry.version() : Long.MAX_VALUE;
+            boolean isShown = transaction.view().shows(entry.version());
+            if (transaction.reads().query() instanceof SessionReads.Query query
+                    && entry.version() >= query.outcome().resultTime()) {
+                onOutdated(transaction, key);
+            } else if (!isShown) {
+                return unknown(transaction, key, MissReason.BYPASSED_ISOLATION);
+            }
+            return isShown ? entry.version() : Long.MAX_VALUE;
         }
-        lookups.miss(MissReason.ABSENT);
+        lookups.count(MissReason.ABSENT);
         if (store().isSlow()) {
-            return unknown(transaction, MissReason.STORE_SLOW);
+            return unknown(transaction, key, MissReason.STORE_SLOW);
         }
+        onOutdated(transaction, key);
         recreate(space, transaction.reads().query());
         return Long.MAX_VALUE;
     }
@@ -172,12 +182,27 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         return context().uncommitted().cover(RoleHandle.ofRegion(this), space);
     }
 
-    private static long unknown(TransactionSync transaction, MissReason reason) {
+    private static long unknown(TransactionSync transaction, Object space, MissReason reason) {
         SessionReads.Query query = transaction.reads().query();
         if (query != null) {
-            query.setStaleReason(reason);
+            query.outcome().reject(reason, describe(space), null);
         }
         return Long.MAX_VALUE;
+    }
+
+    /** Records that a space has changed since the running query's result was loaded, or is changing. */
+    private void onOutdated(TransactionSync transaction, Object space) {
+        if (transaction.reads().query() instanceof SessionReads.Query query) {
+            TracedWrite write = MissLog.isOn() && !KeyedLoads.EVICTIONS.equals(space)
+                    ? lookups.writerSince(
+                            KeyCodec.ofQuerySpace(space), query.outcome().resultTime())
+                    : null;
+            query.outcome().reject(MissReason.OUTDATED, describe(space), write);
+        }
+    }
+
+    private static String describe(Object space) {
+        return KeyedLoads.EVICTIONS.equals(space) ? "an eviction of entities" : "table " + space;
     }
 
     /** Reads a space together with the others of its query. */

@@ -67,6 +67,7 @@ public final class StatementInvalidator implements StatementListener {
     private final OwnEntryLocker ownEntries;
     private final RowSelector selector;
     private final StatementUnlockWaits unlockWaits;
+    private final UncachedSelects uncached;
     private final @Nullable AutomaticQueries automatic;
     private final Consumer<Readers> lateViews = this::clearLateViews;
     private volatile @Nullable KnownCascades cascades;
@@ -80,19 +81,21 @@ public final class StatementInvalidator implements StatementListener {
         ownEntries = new OwnEntryLocker(context);
         selector = new RowSelector(context::database);
         unlockWaits = new StatementUnlockWaits(context);
+        uncached = new UncachedSelects(context);
         automatic = context.settings().automatic() ? new AutomaticQueries(context) : null;
     }
 
     @Override
     public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
         unlockWaits.beforeMutation(session, mutation);
-        return TransactionSync.of(session).locks().lockForStatement(() -> {
-            Role writer = mutation.target() instanceof EntityPersister entity
-                    ? new Role(Role.Kind.ENTITY, entity.getRootEntityName())
-                    : new Role(Role.Kind.COLLECTION, mutation.role());
+        Role writer = mutation.target() instanceof EntityPersister entity
+                ? new Role(Role.Kind.ENTITY, entity.getRootEntityName())
+                : new Role(Role.Kind.COLLECTION, mutation.role());
+        SessionLocks locks = TransactionSync.of(session).locks();
+        return locks.lockForStatement(locks.trace().during(writer.name(), mutation::describe, () -> {
             WriteContext write = new WriteContext(context, selector, session, mutation, writer);
             mutation.tables().forEach(table -> lockWrite(write, table));
-        });
+        }));
     }
 
     @Override
@@ -205,7 +208,8 @@ public final class StatementInvalidator implements StatementListener {
     /** Returns what to run after the statement. */
     private static Runnable lock(
             SharedSessionContractImplementor session, JdbcOperationQuery statement, Runnable locking) {
-        Runnable release = TransactionSync.of(session).locks().lockForStatement(locking);
+        SessionLocks locks = TransactionSync.of(session).locks();
+        Runnable release = locks.lockForStatement(locks.trace().during(null, statement::getSqlString, locking));
         Runnable releaseCommitted;
         try {
             releaseCommitted = TransactionSync.of(session).lockIfCommitting(statement.getSqlString());
@@ -283,7 +287,9 @@ public final class StatementInvalidator implements StatementListener {
                         timestamp,
                         parameters,
                         execution.getQueryOptions().getLimit());
-        Objects.requireNonNull(transaction.reads().query()).setShape(shape);
+        SessionReads.Query started = Objects.requireNonNull(transaction.reads().query());
+        started.setShape(shape);
+        Runnable report = uncached.begin(execution, transaction.reads(), started, shape);
         transaction.connection().setQueryDue(true);
         if (transaction.view().awaitsProofOfSnapshot() && SelectPolicy.isPlainQuery(query, execution.getSession())) {
             transaction.view().onPlainQuery();
@@ -291,6 +297,7 @@ public final class StatementInvalidator implements StatementListener {
         return () -> {
             endOrigin.run();
             endReads.run();
+            report.run();
             transaction.connection().setQueryDue(transaction.reads().query() != null);
         };
     }

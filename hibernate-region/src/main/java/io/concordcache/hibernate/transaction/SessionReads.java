@@ -7,7 +7,6 @@ import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Stamp;
-import io.concordcache.raft.store.metrics.MissReason;
 import jakarta.transaction.Status;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -48,7 +47,7 @@ public final class SessionReads {
         private long timedSinceNanos;
         private @Nullable Runnable onSuccess;
         private @Nullable ColumnSnapshots snapshots;
-        private MissReason staleReason = MissReason.OUTDATED;
+        private final QueryOutcome outcome = new QueryOutcome();
         private boolean isResultOmitted;
         private int maxCachedRows = Integer.MAX_VALUE;
         private @Nullable Bytes key;
@@ -141,13 +140,8 @@ public final class SessionReads {
             return snapshots;
         }
 
-        /** Returns why Hibernate has rejected the cached result, if it has. */
-        public MissReason staleReason() {
-            return staleReason;
-        }
-
-        public void setStaleReason(MissReason reason) {
-            staleReason = reason;
+        public QueryOutcome outcome() {
+            return outcome;
         }
 
         /** Keeps the result out of the cache, where it would be a duplicate or outdated on arrival. */

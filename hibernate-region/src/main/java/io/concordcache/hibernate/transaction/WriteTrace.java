@@ -24,7 +24,7 @@ public final class WriteTrace {
         final Map<LockTarget, String> keys = new ConcurrentHashMap<>();
         final Map<RoleWrite, String> roles = new ConcurrentHashMap<>();
 
-        /** By the name of an entity or collection, the statement that all its writes have in common. */
+        /** By the name of a role, the statement for the keys that are locked outside any. Unknown if the role has several. */
         final Map<String, String> ownStatements = new ConcurrentHashMap<>();
 
         final AtomicLong end = new AtomicLong(TracedWrite.IN_PROGRESS);
@@ -76,6 +76,9 @@ public final class WriteTrace {
     void add(LockTarget key) {
         if (collecting() instanceof Collected into) {
             into.keys.merge(key, statement, WriteTrace::latest);
+            if (!statement.isEmpty() && !key.region().isTimestamps()) {
+                into.ownStatements.putIfAbsent(key.role().name(), statement);
+            }
         }
     }
 

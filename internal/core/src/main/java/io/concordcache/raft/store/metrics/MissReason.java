@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 public enum MissReason {
     /** No cause was observed, as for a first load or a row that does not exist. */
     ABSENT,
+    /** The client has not waited for the store, which may have the entry. */
+    NOT_AWAITED,
     EVICTED(
             "The store evicted entries that were needed again. Raise the region's max-entries or max-bytes, or memory.max if the region is not full. Queries gain only if their tables rarely change."),
     EXPIRED(
@@ -93,7 +95,17 @@ public enum MissReason {
     /** Hibernate would mishandle a hit. The causes have no remedy in common, and some cost no SQL. */
     BYPASSED_UNSAFE_HIT,
     BYPASSED_EXCLUDED_TABLE(
-            "The queries read a table that is excluded from the query cache. Do not mark them cacheable.");
+            "The queries read a table that is excluded from the query cache. Do not mark them cacheable."),
+
+    // The following are counted only for a select, and never for a role.
+    UNCACHED_QUERY(
+            "The query is not cached. Give it the hint org.hibernate.cacheable and set hibernate.cache.use_query_cache=true, or set hibernate.cache.concord.automatic=true."),
+    UNCACHED_MAPPING(
+            "The entity or collection is not cached. Annotate it with @Cache, or set hibernate.cache.concord.automatic=true."),
+    /** Automatic caching has left the select out. */
+    NOT_ADMITTED,
+    /** As for a lock, a refresh, a cursor, or a cache mode without reads. */
+    NOT_ASKED;
 
     /** The loss that justifies a remedy. */
     private enum Threshold {
