@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.query.FetchPlans;
 import io.concordcache.hibernate.compat.reflect.ModelInternals;
 import io.concordcache.hibernate.region.KeyedLoads;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.value.Bytes;
 import java.util.HashMap;
@@ -17,11 +18,14 @@ import org.hibernate.persister.entity.EntityPersister;
 /** Predicts for one walk whether the query cache will answer the selects of inverse one-to-ones, whose owners' state does not name their targets. */
 final class OneToOneTargets {
     private final SharedSessionContractImplementor session;
+    private final boolean isOfEntity;
     private final Map<EntityPersister, Boolean> predictions = new HashMap<>(4);
     private boolean hasUncached;
 
-    OneToOneTargets(SharedSessionContractImplementor session) {
+    /** @param isOfEntity whether the walk starts at one entity */
+    OneToOneTargets(SharedSessionContractImplementor session, boolean isOfEntity) {
         this.session = session;
+        this.isOfEntity = isOfEntity;
     }
 
     /** Returns whether Hibernate finds the target by its foreign key, or by the owner's id without knowing that it exists. */
@@ -50,17 +54,25 @@ final class OneToOneTargets {
     }
 
     private boolean predict(KeyedLoads loads, EntityPersister target) {
-        TransactionSync transaction = TransactionSync.of(session);
-        LoadEventListener.LoadType load = transaction.reads().loadType();
         return session instanceof EventSource
-                && !transaction.pending().exist()
+                && !TransactionSync.of(session).pending().exist()
                 && session.getLoadQueryInfluencers().getEnabledCascadingFetchProfile() == null
                 && !FetchPlans.affect(session, target)
                 && !References.hasSubselects(session, target)
                 && target.getCacheAccessStrategy() instanceof CachedRole role
                 && role.isReadable(session, Bytes.EMPTY, target)
-                && loads.presumesHit(
-                        target,
-                        load == null || load == LoadEventListener.GET || load == LoadEventListener.IMMEDIATE_LOAD);
+                && hasCredit(loads, target);
+    }
+
+    private boolean hasCredit(KeyedLoads loads, EntityPersister target) {
+        SessionReads reads = TransactionSync.of(session).reads();
+        LoadEventListener.LoadType load = reads.loadType();
+        if (load != null && load != LoadEventListener.GET && load != LoadEventListener.IMMEDIATE_LOAD) {
+            // An element follows the decision for its collection, or its miss would cost a select that no credit
+            // covers.
+            return isOfEntity || loads.presumesHit(target, false);
+        }
+        // Hibernate also asks for entities while it reads a query's rows, which saves nothing.
+        return loads.presumesHit(target, !isOfEntity || (load != null && reads.query() == null));
     }
 }

@@ -232,7 +232,7 @@ final class ReferenceWalk {
             return false;
         }
         if (oneToOnes == null) {
-            oneToOnes = new OneToOneTargets(session);
+            oneToOnes = new OneToOneTargets(session, rootEntity != null);
         }
         return oneToOnes.isHit(reference);
     }

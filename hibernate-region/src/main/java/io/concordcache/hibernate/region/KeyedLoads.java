@@ -5,6 +5,7 @@ import io.concordcache.hibernate.compat.query.CacheableExecution;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.LoaderContents;
 import io.concordcache.hibernate.compat.query.QueryInput;
+import io.concordcache.hibernate.compat.query.ResultContents;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -41,14 +42,16 @@ public final class KeyedLoads {
     /** A query space of all those results, which the application's eviction of any entity outdates. */
     static final String EVICTIONS = "#evictions";
 
+    private record Target(String rootName, boolean isCacheable) {}
+
     private final RegionContext context;
     private final RegionHandle timestamps;
     private final MissingRows missing = new MissingRows();
 
-    /** Whether the result of a select by a unique key may be cached, by its SQL. The mapping bounds their number. */
-    private final Map<String, Boolean> uniqueKeySelects = new ConcurrentHashMap<>();
+    /** What the selects of targets load, by their SQL. The mapping bounds their number. */
+    private final Map<String, Target> targets = new ConcurrentHashMap<>();
 
-    /** The root entities that have such a select whose result may not. */
+    /** The root entities whose select has turned out not to be cacheable. */
     private final Set<String> uncachedTargets = ConcurrentHashMap.newKeySet();
 
     private final Map<String, LoadCredit> credits = new ConcurrentHashMap<>();
@@ -60,12 +63,23 @@ public final class KeyedLoads {
 
     /** Returns whether a loader's select uses the query cache. A load by id does only after it has found no row, so that others pay for no lookup. */
     public boolean admits(ExecutionContext execution, JdbcOperationQuery select) {
-        if (execution.getEntityUniqueKey() != null) {
-            return execution.getSession() instanceof EventSource
-                    && isPlain(execution)
-                    && isCacheable(select, execution.getSession());
+        if (selectsTarget(execution)) {
+            return isPlain(execution) && targetOf(select, execution.getSession()).isCacheable;
         }
         return isOfCachedId(execution) && missing.contains(hashOf(execution, select)) && isPlain(execution);
+    }
+
+    /** An enhanced instance loads a lazy one-to-one by its own id, and without an event. A stateless session would refuse the result. */
+    private static boolean selectsTarget(ExecutionContext execution) {
+        return execution.getSession() instanceof EventSource session
+                && (execution.getEntityUniqueKey() != null
+                        || (isOfCachedId(execution)
+                                && execution.getEntityInstance() == null
+                                && TransactionSync.of(session).reads().load() == null
+                                && execution
+                                        .getRootEntityDescriptor()
+                                        .getEntityPersister()
+                                        .isInstrumented()));
     }
 
     /** A lock, a refresh and a merge ask for the row itself. */
@@ -92,26 +106,29 @@ public final class KeyedLoads {
     }
 
     /** A result must hold nothing that the application has not chosen to cache. */
-    private boolean isCacheable(JdbcOperationQuery select, SharedSessionContractImplementor session) {
-        Boolean known = uniqueKeySelects.get(select.getSqlString());
+    private Target targetOf(JdbcOperationQuery select, SharedSessionContractImplementor session) {
+        Target known = targets.get(select.getSqlString());
         if (known == null) {
             LoaderContents contents = LoaderContents.of(select, session);
-            known = !contents.hasCollection()
-                    && contents.entities().stream().allMatch(EntityPersister::canReadFromCache)
-                    && GeneratedSelect.uncacheableValueOf(select) == null
-                    && readsNoExcludedTable(select);
-            if (!known) {
-                uncachedTargets.add(contents.entities().getFirst().getRootEntityName());
-            }
-            uniqueKeySelects.put(select.getSqlString(), known);
+            known = new Target(
+                    contents.entities().isEmpty()
+                            ? ""
+                            : contents.entities().getFirst().getRootEntityName(),
+                    contents.hasOnlyEntities()
+                            && contents.entities().stream().allMatch(EntityPersister::canReadFromCache)
+                            && isStorable(select, contents));
+            targets.put(select.getSqlString(), known);
         }
         return known;
     }
 
-    private boolean readsNoExcludedTable(JdbcOperationQuery select) {
-        return select.getAffectedTableNames().stream()
-                .noneMatch(table -> context.settings().queryExcludedTables().contains(SqlNames.normalize(table))
-                        || context.mapping().limitations().isBypassedSpace(table));
+    private boolean isStorable(JdbcOperationQuery select, LoaderContents contents) {
+        return contents.hasColumns()
+                && GeneratedSelect.uncacheableValueOf(select) == null
+                && select.getAffectedTableNames().stream()
+                        .noneMatch(table ->
+                                context.settings().queryExcludedTables().contains(SqlNames.normalize(table))
+                                        || context.mapping().limitations().isBypassedSpace(table));
     }
 
     /** Follows a loader's select that has succeeded. */
@@ -119,26 +136,29 @@ public final class KeyedLoads {
         if (execution instanceof CacheableExecution admitted && admitted.outcome() == CacheableExecution.Outcome.HIT) {
             return;
         }
-        SessionReads reads = TransactionSync.of(execution.getSession()).reads();
-        if (execution.getEntityUniqueKey() != null) {
-            if (reads.query() == null || reads.load() != null) { // else a query's own rows have asked for it
-                charge(LoaderContents.rootOf(select, execution.getSession()));
+        SharedSessionContractImplementor session = execution.getSession();
+        SessionReads reads = TransactionSync.of(session).reads();
+        if (selectsTarget(execution)) {
+            if (reads.load() != null || reads.multiLoad() != null) { // else no hit has caused it
+                onSelectOf(targetOf(select, session));
             }
         } else if (isOfCachedId(execution) && result instanceof List<?> rows) {
-            if (reads.loadType() == LoadEventListener.INTERNAL_LOAD_NULLABLE) {
-                charge(execution.getRootEntityDescriptor().getEntityPersister());
-            }
-            if (!rows.isEmpty()) {
-                missing.remove(hashOf(execution, select));
-            } else if (isPlain(execution) && readsNoExcludedTable(select)) {
+            boolean isStorable = !rows.isEmpty() || isStorable(select, LoaderContents.of(select, session));
+            if (rows.isEmpty() && isStorable && isPlain(execution)) {
                 missing.add(hashOf(execution, select));
+            } else if (!rows.isEmpty()) {
+                missing.remove(hashOf(execution, select));
+            }
+            if (reads.loadType() == LoadEventListener.INTERNAL_LOAD_NULLABLE) {
+                onSelectOf(new Target(execution.getRootEntityDescriptor().getEntityName(), isStorable));
             }
         }
     }
 
-    private void charge(EntityPersister target) {
-        LoadCredit credit = credits.get(target.getRootEntityName());
-        if (credit != null) {
+    private void onSelectOf(Target target) {
+        if (!target.isCacheable) {
+            uncachedTargets.add(target.rootName);
+        } else if (credits.get(target.rootName) instanceof LoadCredit credit) {
             credit.onSelect();
         }
     }
@@ -177,7 +197,8 @@ public final class KeyedLoads {
     @Nullable
     Expiry expiryOf(
             JdbcOperationQuery select, Object result, BaseRegion results, SharedSessionContractImplementor session) {
-        if (LoaderContents.hasRow(result) && !uniqueKeySelects.getOrDefault(select.getSqlString(), false)) {
+        if (ResultContents.hasRow(result)
+                && !(targets.get(select.getSqlString()) instanceof Target target && target.isCacheable)) {
             return null;
         }
         long millis = results.limiter().ttlMillis();

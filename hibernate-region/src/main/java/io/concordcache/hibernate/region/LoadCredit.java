@@ -11,6 +11,7 @@ final class LoadCredit {
     private static final int STATEMENT = 4;
 
     private static final int LIMIT = 256 * STATEMENT;
+    private static final int MAX_DEBT = 4_096 * STATEMENT;
 
     private final AtomicInteger balance = new AtomicInteger(LIMIT);
 
@@ -27,6 +28,6 @@ final class LoadCredit {
     }
 
     void onSelect() {
-        balance.addAndGet(-STATEMENT);
+        balance.updateAndGet(now -> Math.max(-MAX_DEBT, now - STATEMENT));
     }
 }

@@ -5,35 +5,39 @@ import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.results.graph.DomainResult;
 import org.hibernate.sql.results.graph.entity.EntityResultGraphNode;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMapping;
 
 /**
- * What a cached result of an entity's loader would hold.
+ * What a cached result of a loader's select would hold.
  *
- * @param entities begin with the one that it loads
+ * @param entities begin with those that it selects, which are followed by those that it joins
+ * @param hasOnlyEntities false if it joins a collection, or selects a lazy attribute that is no to-one association
+ * @param hasColumns false if it would hold no column, which Hibernate asserts against. A load by id does not select the id
  */
-public record LoaderContents(List<EntityPersister> entities, boolean hasCollection) {
+public record LoaderContents(List<EntityPersister> entities, boolean hasOnlyEntities, boolean hasColumns) {
     /** The query region of all such results. */
     public static final String REGION = "concord-loads-by-key";
 
     public static LoaderContents of(JdbcOperationQuery select, SharedSessionContractImplementor session) {
-        List<EntityPersister> entities = new ArrayList<>(List.of(rootOf(select, session)));
-        boolean hasCollection =
-                new ResultContents(entity -> !entities.add(entity), _ -> true).anyIn(select, List.of(), session);
-        return new LoaderContents(entities, hasCollection);
-    }
-
-    /** Tests a value of the query cache, whose last item is the number of its rows. */
-    public static boolean hasRow(Object result) {
-        List<Object> items = QueryCacheInternals.rows(result);
-        return items == null || !(items.isEmpty() || items.getLast().equals(0));
-    }
-
-    public static EntityPersister rootOf(JdbcOperationQuery select, SharedSessionContractImplementor session) {
-        EntityResultGraphNode root = (EntityResultGraphNode) QueryInternals.mappingProducer(select)
-                .resolve(null, session.getLoadQueryInfluencers(), session.getFactory())
-                .getDomainResults()
-                .getFirst();
-        return root.getEntityValuedModelPart().getEntityMappingType().getEntityPersister();
+        JdbcValuesMapping mapping = QueryInternals.mappingProducer(select)
+                .resolve(null, session.getLoadQueryInfluencers(), session.getFactory());
+        List<EntityPersister> entities = new ArrayList<>();
+        for (DomainResult<?> result : mapping.getDomainResults()) {
+            if (result instanceof EntityResultGraphNode entity) {
+                entities.add(
+                        entity.getEntityValuedModelPart().getEntityMappingType().getEntityPersister());
+            }
+        }
+        boolean selectsEntities = entities.size() == mapping.getDomainResults().size();
+        ResultContents collector = new ResultContents(
+                joined -> {
+                    entities.add(joined);
+                    return false;
+                },
+                _ -> true);
+        boolean hasCollection = collector.anyIn(mapping);
+        return new LoaderContents(entities, selectsEntities && !hasCollection, mapping.getRowToCacheSize() > 0);
     }
 }

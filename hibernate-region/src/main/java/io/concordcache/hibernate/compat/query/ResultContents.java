@@ -10,24 +10,36 @@ import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
 import org.hibernate.sql.results.graph.entity.AbstractEntityResultGraphNode;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMapping;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMetadata;
 
 /** Looks for entities and collections whose state a cached query result holds. A shallow layout holds only their keys. */
 public record ResultContents(Predicate<EntityPersister> entities, Predicate<CollectionPersister> collections) {
     /** Returns whether the result of a statement may hold one that matches. */
     public boolean anyIn(JdbcOperationQuery statement, Object result, SharedSessionContractImplementor session) {
+        if (!hasRow(result)) {
+            return false;
+        }
         List<Object> rows = QueryCacheInternals.rows(result);
         JdbcValuesMetadata metadata =
-                rows != null && !rows.isEmpty() && rows.getFirst() instanceof JdbcValuesMetadata first ? first : null;
+                rows != null && rows.getFirst() instanceof JdbcValuesMetadata first ? first : null;
         try {
-            return QueryInternals.mappingProducer(statement)
-                    .resolve(metadata, session.getLoadQueryInfluencers(), session.getFactory())
-                    .getDomainResults()
-                    .stream()
-                    .anyMatch(each -> each instanceof FetchParent parent && anyIn(parent));
+            return anyIn(QueryInternals.mappingProducer(statement)
+                    .resolve(metadata, session.getLoadQueryInfluencers(), session.getFactory()));
         } catch (RuntimeException _) {
-            return false; // a native query without rows, or with another result mapping; Hibernate decides
+            return false; // a native query with another result mapping; Hibernate decides
         }
+    }
+
+    /** Tests a value of the query cache, whose last item is the number of its rows. */
+    public static boolean hasRow(Object result) {
+        List<Object> items = QueryCacheInternals.rows(result);
+        return items == null || !(items.isEmpty() || items.getLast().equals(0));
+    }
+
+    boolean anyIn(JdbcValuesMapping mapping) {
+        return mapping.getDomainResults().stream()
+                .anyMatch(each -> each instanceof FetchParent parent && anyIn(parent));
     }
 
     private boolean anyIn(FetchParent node) {
