@@ -29,6 +29,7 @@ public final class GuardLayouts {
     private final Map<String, GuardLayout> first = new HashMap<>();
     private final Map<String, GuardLayout> current = new HashMap<>();
     private final TextCache<QueryScopes> queries = new TextCache<>(_ -> TEXT_FACTOR);
+    private final TextCache<RowScopes> byRows = new TextCache<>(_ -> TEXT_FACTOR);
 
     /** @param earlier those of the previous schema, or null */
     public GuardLayouts(
@@ -72,12 +73,27 @@ public final class GuardLayouts {
     public QueryScopes ofQuery(String sql) {
         QueryScopes scopes = queries.get(sql);
         if (scopes == null) {
-            SelectText text = SelectReader.read(sql, syntax);
-            boolean showsAllReads = text.sources().stream().allMatch(source -> isBaseTable(source.table()));
-            scopes = new QueryScopes(showsAllReads ? text : SelectText.OPAQUE, current);
+            scopes = new QueryScopes(read(sql), current);
             queries.put(sql, scopes);
         }
         return scopes;
+    }
+
+    /** Returns null until {@link #keepRowsOf} has been called for the text. */
+    public @Nullable RowScopes ofRows(String sql) {
+        return byRows.get(sql);
+    }
+
+    /** Notes that the results of a text are worth the guards of their rows. */
+    public void keepRowsOf(String sql) {
+        if (byRows.get(sql) == null) {
+            byRows.put(sql, new RowScopes(read(sql), current));
+        }
+    }
+
+    private SelectText read(String sql) {
+        SelectText text = SelectReader.read(sql, syntax);
+        return text.sources().stream().allMatch(source -> isBaseTable(source.table())) ? text : SelectText.OPAQUE;
     }
 
     /** A view, a policy or a partition reads rows under another name. */

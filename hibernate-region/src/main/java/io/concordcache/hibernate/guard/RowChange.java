@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,17 @@ public record RowChange(
 
     /** Returns the guards to lock, which include each that a changed result may need. */
     public Set<Guard> guardsIn(GuardLayout layout) {
-        Set<String> changed = changedColumns(layout);
+        return guardsIn(
+                layout,
+                changedColumns(layout, column -> isValue(after.values().get(column)) && before.agrees(after, column)));
+    }
+
+    /** The same if the old values are those of a condition. A row may match them with another spelling, so each assignment counts as a change. */
+    public Set<Guard> guardsOfMatchesIn(GuardLayout layout) {
+        return guardsIn(layout, changedColumns(layout, _ -> false));
+    }
+
+    private Set<Guard> guardsIn(GuardLayout layout, @Nullable Set<String> changed) {
         Set<String> changes = changed == null || changed.size() > MAX_COLUMNS ? ROWS : changed;
         Set<Guard> guards = new LinkedHashSet<>();
         guards.add(layout.ofTable(Guard.ANY));
@@ -60,12 +71,12 @@ public record RowChange(
     }
 
     /** Returns null if any column may change, or the row comes or goes. */
-    private @Nullable Set<String> changedColumns(GuardLayout layout) {
+    private @Nullable Set<String> changedColumns(GuardLayout layout, Predicate<String> isKept) {
         if (type != MutationType.UPDATE || written == null) {
             return null;
         }
         Set<String> changed = new HashSet<>(written);
-        changed.removeIf(column -> isValue(after.values().get(column)) && before.agrees(after, column));
+        changed.removeIf(isKept);
         changed.addAll(layout.setByDatabase());
         changed.remove(layout.version());
         return changed.contains(layout.id()) ? null : changed;

@@ -1,12 +1,14 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.guard.GuardLayout;
 import io.concordcache.hibernate.guard.GuardLayouts;
+import io.concordcache.hibernate.guard.RowScopes;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.store.MissLog;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +127,34 @@ public final class GuardRegion extends BaseRegion {
                 .guardsOf(query.spaces(), query.boundValues());
     }
 
+    /** Returns the guards to store with a result. Those of its rows are added once a write has outdated a result of its text. */
+    List<Guard> guardsToLoad(SessionReads.Query query, Object result) {
+        return Stream.concat(
+                        guardsOf(query).stream(),
+                        Objects.requireNonNullElse(guardsOfRows(query, result), List.<Guard>of()).stream())
+                .toList();
+    }
+
+    private @Nullable List<Guard> guardsOfRows(SessionReads.Query query, Object result) {
+        return Objects.requireNonNull(layouts()).ofRows(query.statement().getSqlString()) instanceof RowScopes scopes
+                ? scopes.guardsOf(query.spaces(), query.boundValues(), QueryCacheInternals.onlyRows(result))
+                : null;
+    }
+
+    /** Returns a guard that does not prove a result current, or null if its own guards or those of its rows do. */
+    @Nullable
+    Guard firstBroken(SessionReads.Query query, Object result, ReadView view) {
+        long loaded = QueryCacheInternals.timestamp(result);
+        Guard broken = firstBroken(guardsOf(query), loaded, view);
+        if (broken == null || broken.change().equals(Guard.ROWS)) {
+            return broken;
+        }
+        Objects.requireNonNull(layouts()).keepRowsOf(query.statement().getSqlString());
+        return guardsOfRows(query, result) instanceof List<Guard> ofRows && firstBroken(ofRows, loaded, view) == null
+                ? null
+                : broken;
+    }
+
     /** Starts reading guards, without waiting. */
     void prefetch(List<Guard> guards) {
         if (!guards.isEmpty() && isUsable()) {
@@ -141,8 +172,7 @@ public final class GuardRegion extends BaseRegion {
      * @param loaded the timestamp of the result
      * @param view must show the same state as the result
      */
-    @Nullable
-    Guard firstBroken(List<Guard> guards, long loaded, ReadView view) {
+    private @Nullable Guard firstBroken(List<Guard> guards, long loaded, ReadView view) {
         if (guards.isEmpty()) {
             return null;
         }

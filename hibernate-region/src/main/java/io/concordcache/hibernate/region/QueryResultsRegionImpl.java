@@ -261,7 +261,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 timestamps.onCachedQuery(query);
             }
             GuardRegion region = guardsOf(session);
-            List<Guard> guards = region.guardsOf(query);
+            List<Guard> guards = region.guardsToLoad(query, value);
             long loaded = QueryCacheInternals.timestamp(value);
             BooleanSupplier send = () -> {
                 region.load(guards, loaded);
@@ -344,10 +344,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     private static @Nullable Guard brokenGuard(
             Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
         GuardRegion region = guardsOf(session);
-        Guard broken = region.firstBroken(
-                region.guardsOf(query),
-                QueryCacheInternals.timestamp(result),
-                TransactionSync.of(session).view());
+        Guard broken =
+                region.firstBroken(query, result, TransactionSync.of(session).view());
         if (broken != null) {
             region.explain(broken, query.outcome());
         }

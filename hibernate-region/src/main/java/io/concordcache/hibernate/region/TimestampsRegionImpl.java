@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.guard.GuardLayout;
 import io.concordcache.hibernate.mapping.DependencyGraph;
@@ -258,9 +259,22 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     /** Marks the space as changed. Ignores Hibernate's timestamp in favour of those of the lock and unlock commands. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        if (!isExcluded(key) && !isLockedByStatements(String.valueOf(key), session)) {
-            TransactionSync.of(session).locks().markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
+        if (isExcluded(key) || isLockedByStatements(String.valueOf(key), session)) {
+            return;
         }
+        SessionLocks locks = TransactionSync.of(session).locks();
+        Runnable marking = () -> locks.markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
+        if (locks.isDeferred() && !locks.cleanup().isPending() && announcesBulkStatement(session)) {
+            locks.cleanup().add(marking); // no cached entity has announced it
+        } else {
+            marking.run();
+        }
+    }
+
+    private static boolean announcesBulkStatement(SharedSessionContractImplementor session) {
+        return session.isTransactionInProgress()
+                && !session.getPersistenceContextInternal().isFlushing()
+                && (Callers.isHqlStatement() || Callers.isNativeStatement());
     }
 
     /** Each statement on a table with a layout locks its guards or its space. A flush also reports the tables of inverse collections, which it does not write. */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** Reads a select with inner and left joins, in which each column has the alias of its table. It understands only the words that it lists. Used once. */
 public final class SelectReader {
@@ -86,7 +87,17 @@ public final class SelectReader {
                 || !isLimit(select.slice(limits, select.size()))) {
             return SelectText.OPAQUE;
         }
-        readItems(select.slice(select.is(1, "distinct") ? 2 : 1, from));
+        List<SqlTokens> items =
+                select.slice(select.is(1, "distinct") ? 2 : 1, from).split(',');
+        readItems(items);
+        for (int at = select.find(clauses, List.of("by")); at < limits; at++) {
+            if (select.is(at, SqlTokens.Kind.NUMBER)) { // may be the position of an item to group or sort by
+                String position = select.text(at);
+                IntStream.range(0, items.size())
+                        .filter(i -> position.equals(String.valueOf(i + 1)))
+                        .forEach(i -> expressions.add(items.get(i)));
+            }
+        }
         expressions.add(select.slice(clauses, limits));
         if (!expressions.stream().allMatch(this::readColumns)) {
             return SelectText.OPAQUE;
@@ -95,7 +106,7 @@ public final class SelectReader {
             bounds.addRestriction(select.slice(clauses + 1, select.find(clauses + 1, CLAUSES)));
         }
         bounds.resolve().forEach((column, bound) -> sourceOf(column).bounds().put(column.name(), bound));
-        return new SelectText(List.copyOf(sources.values()));
+        return new SelectText(List.copyOf(sources.values()), items.size());
     }
 
     private SelectText.Source sourceOf(SelectBounds.Column column) {
@@ -145,8 +156,7 @@ public final class SelectReader {
         }
     }
 
-    private void readItems(SqlTokens list) {
-        List<SqlTokens> items = list.split(',');
+    private void readItems(List<SqlTokens> items) {
         for (int i = 0; i < items.size(); i++) {
             if (SelectBounds.columnOf(items.get(i)) instanceof SelectBounds.Column column
                     && sources.containsKey(column.alias())) {

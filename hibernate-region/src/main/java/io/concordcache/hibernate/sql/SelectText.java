@@ -8,9 +8,10 @@ import java.util.Set;
  * The rows and columns that a select reads. Names are {@linkplain SqlText#normalize normalized}. Immutable.
  *
  * @param sources empty if the text is not understood
+ * @param width the number of select items
  */
-public record SelectText(List<Source> sources) {
-    public static final SelectText OPAQUE = new SelectText(List.of());
+public record SelectText(List<Source> sources, int width) {
+    public static final SelectText OPAQUE = new SelectText(List.of(), 0);
 
     /**
      * One occurrence of a table.

@@ -10,14 +10,22 @@ import io.concordcache.hibernate.transaction.ChangeSink;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.write.WritePlan;
 import io.concordcache.raft.core.value.Bytes;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.persister.collection.CollectionPersister;
 
-/** Adds what an HQL, criteria or native statement changes to its session's locks, by the same plan as for a statement through JDBC. */
-record PlanLocker(RegionContext context, SessionLocks locks) implements ChangeSink {
+/**
+ * Adds what an HQL, criteria or native statement changes to its session's locks, by the same plan as for a statement through JDBC.
+ *
+ * @param isObserved whether the JDBC observer certainly sees the statement. Only it tells other layouts of the guards that a commit locks
+ */
+record PlanLocker(RegionContext context, SessionLocks locks, boolean isObserved) implements ChangeSink {
+    /** For each table and transaction, with the writes of entities. A batch job then locks the query space. */
+    private static final int MAX_STATEMENTS = 100;
+
     void lock(WritePlan plan, Parameters parameters) {
         if (plan.writes()) {
             locks.recordWrite();
@@ -52,6 +60,15 @@ record PlanLocker(RegionContext context, SessionLocks locks) implements ChangeSi
         } else {
             locks.lockUnreported(role, List.of(key));
             locks.rows().recordChange(role);
+        }
+    }
+
+    @Override
+    public void addGuards(RoleHandle role, Collection<Bytes> guards, RoleHandle timestamps) {
+        if (isObserved && locks.isDeferred() && locks.rows().countSelect(role) <= MAX_STATEMENTS) {
+            locks.lockAliases(role, List.copyOf(guards));
+        } else {
+            role.guardedSpaces().forEach(space -> addKey(timestamps, space));
         }
     }
 

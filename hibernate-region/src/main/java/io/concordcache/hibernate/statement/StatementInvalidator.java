@@ -142,7 +142,7 @@ public final class StatementInvalidator implements StatementListener {
         }
         return lock(session, statement, () -> {
             if (plan != null && !bulk.reportsItsTargets()) {
-                new PlanLocker(context, TransactionSync.of(session).locks()).lock(plan, new Parameters());
+                new PlanLocker(context, TransactionSync.of(session).locks(), false).lock(plan, new Parameters());
             }
             lockTables(session, statement);
         });
@@ -193,11 +193,14 @@ public final class StatementInvalidator implements StatementListener {
         SessionLocks locks = TransactionSync.of(session).locks();
         locks.cleanup().discard();
         context.database().lateTables().setLateViewListener(lateViews);
-        PlanLocker locker = new PlanLocker(context, locks);
+        PlanLocker locker = new PlanLocker(context, locks, true);
         locker.lock(plan, parameters);
+        // Cached native queries may name unmapped tables, or spell a table differently.
         lockSpaces(
                 session,
-                bulk.declaredSpaces()); // cached native queries may name unmapped tables, or spell a table differently
+                bulk.declaredSpaces().stream()
+                        .filter(space -> !locks.hasGuardsFor(KeyCodec.ofQuerySpace(space)))
+                        .collect(Collectors.toSet()));
         Set<String> targets = bulk.targets();
         targets.forEach(locks.rows()::recordUpdate);
         if (!bulk.isPlainUpdate()) {

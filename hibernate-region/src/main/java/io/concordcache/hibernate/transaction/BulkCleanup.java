@@ -22,7 +22,7 @@ public final class BulkCleanup {
     }
 
     /** Returns whether Hibernate has announced a statement that has not run yet. */
-    boolean isPending() {
+    public boolean isPending() {
         return !locks.isEmpty();
     }
 

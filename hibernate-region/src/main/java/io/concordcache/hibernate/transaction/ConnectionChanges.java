@@ -3,11 +3,13 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.raft.core.value.Bytes;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** What some JDBC statements have changed in the cache of one session factory. Its size is bounded. Thread-safe. */
@@ -15,11 +17,19 @@ public final class ConnectionChanges implements ChangeSink {
     /** Beyond this number, a further key stands for its role. */
     private static final int MAX_KEYS = 10_000;
 
+    /** Beyond this number, a further guard stands for its query spaces. */
+    private static final int MAX_GUARDS = 1_000;
+
     private final Set<LockTarget> keys = ConcurrentHashMap.newKeySet(2);
     private final Set<RoleHandle> roles = ConcurrentHashMap.newKeySet(1);
 
     /** The query spaces in whose place it has guards. */
     private final Set<Bytes> guarded = ConcurrentHashMap.newKeySet(1);
+
+    private final AtomicInteger guardCount = new AtomicInteger();
+
+    /** The role of the query spaces; null until a guard is added. */
+    private volatile @Nullable RoleHandle timestamps;
 
     private final Set<RoleHandle> inserted = ConcurrentHashMap.newKeySet(1);
     private final WriteTrace trace = new WriteTrace();
@@ -46,6 +56,22 @@ public final class ConnectionChanges implements ChangeSink {
     }
 
     @Override
+    public void addGuards(RoleHandle role, Collection<Bytes> guards, RoleHandle timestamps) {
+        this.timestamps = timestamps;
+        for (Bytes guard : guards) {
+            if (keys.contains(new LockTarget(role, guard))) {
+                continue;
+            }
+            if (guardCount.get() >= MAX_GUARDS || keys.size() >= MAX_KEYS) {
+                role.guardedSpaces().forEach(space -> addKey(timestamps, space));
+                return;
+            }
+            guardCount.incrementAndGet();
+            addKey(role, guard);
+        }
+    }
+
+    @Override
     public void addRole(RoleHandle role) {
         trace.add(role, RoleLock.ALL);
         if (roles.add(role)) {
@@ -62,7 +88,13 @@ public final class ConnectionChanges implements ChangeSink {
 
     public void addAll(ConnectionChanges more) {
         more.roles.forEach(this::addRole);
-        more.keys.forEach(each -> addKey(each.role(), each.key()));
+        for (LockTarget each : more.keys) {
+            if (!each.role().guardedSpaces().isEmpty() && more.timestamps instanceof RoleHandle spaces) {
+                addGuards(each.role(), List.of(each.key()), spaces);
+            } else {
+                addKey(each.role(), each.key());
+            }
+        }
         inserted.addAll(more.inserted);
         trace.addAll(more.trace);
     }

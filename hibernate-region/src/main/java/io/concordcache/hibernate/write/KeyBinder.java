@@ -103,15 +103,20 @@ final class KeyBinder implements WritePlan.KeyStep {
         }
     }
 
+    /** Returns {@link Parameters#NULL} for SQL's null, and null if the value is unknown. */
+    static @Nullable Object valueOf(SqlValue expression, Parameters parameters) {
+        return switch (expression) {
+            case SqlValue.Parameter(int position) -> parameters.get(position);
+            case SqlValue.Literal(Object value) -> value;
+            case SqlValue.Null _ -> Parameters.NULL;
+        };
+    }
+
     @SuppressWarnings("ReferenceEquality") // a marker
     private boolean adds(List<SqlValue> row, ChangeSink changes, Parameters parameters) {
         Object[] values = new Object[row.size()];
         for (int i = 0; i < values.length; i++) {
-            Object given = switch (row.get(i)) {
-                case SqlValue.Parameter(int position) -> parameters.get(position);
-                case SqlValue.Literal(Object value) -> value;
-                case SqlValue.Null _ -> Parameters.NULL;
-            };
+            Object given = valueOf(row.get(i), parameters);
             Part part = parts.get(i);
             if (given == Parameters.NULL) { // matches no row, and belongs to no owner
                 return i < key.columns().size() && !part.column.traits().contains(ColumnType.Trait.REPLACES_NULL);

@@ -14,6 +14,7 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.sql.SqlTrait;
 import io.concordcache.hibernate.sql.SqlWrite;
 import io.concordcache.hibernate.store.RegionHandle;
@@ -43,6 +44,7 @@ final class PlanBuilder {
     private final Set<Role> marked = new LinkedHashSet<>();
     private final Set<String> spaces = new LinkedHashSet<>();
     private final Map<Role, List<WritePlan.KeyStep>> keyed = new LinkedHashMap<>();
+    private final List<WritePlan.KeyStep> guarded = new ArrayList<>();
     private boolean isOpaque;
 
     /** @param tables all mapped ones, by name */
@@ -64,11 +66,20 @@ final class PlanBuilder {
         graph.tables().forEach(table -> spaces.addAll(graph.querySpacesOf(table)));
     }
 
-    void add(SqlWrite stated, DatabaseSchema schema) {
+    /** @param isInText false if a trigger, a routine, a view or a cascade causes it */
+    void add(SqlWrite stated, boolean isInText, DatabaseSchema schema) {
         Readers ofViews = context.database().possibleViews().readersOfMissing(stated.table());
         whole.addAll(ofViews.roles());
         spaces.addAll(ofViews.spaces());
-        spaces.addAll(graph.querySpacesOf(stated.table()));
+        Set<String> changed = new LinkedHashSet<>(graph.querySpacesOf(stated.table()));
+        if (isInText
+                && context.sessionFactory().getCache().getTimestampsCache().getRegion()
+                        instanceof TimestampsRegionImpl timestamps
+                && GuardBinder.of(timestamps, stated) instanceof GuardBinder binder) {
+            guarded.add(binder);
+            changed.removeIf(binder::replaces);
+        }
+        spaces.addAll(changed);
         List<Dependency> readers = graph.dependenciesOn(stated.table());
         if (!readers.isEmpty()) {
             SqlWrite write = stated.alsoSetting(setByDatabase(stated, schema));
@@ -161,11 +172,12 @@ final class PlanBuilder {
                     .map(KeyCodec::ofQuerySpace)
                     .forEach(space -> fixed.add(changes -> changes.addKey(timestamps, space)));
         }
-        return fixed.isEmpty() && keyed.isEmpty() && traits.isEmpty()
+        return fixed.isEmpty() && keyed.isEmpty() && guarded.isEmpty() && traits.isEmpty()
                 ? WritePlan.NOTHING
                 : new WritePlan(
                         List.copyOf(fixed),
-                        keyed.values().stream().flatMap(List::stream).toList(),
+                        Stream.concat(keyed.values().stream().flatMap(List::stream), guarded.stream())
+                                .toList(),
                         Set.copyOf(traits),
                         isOpaque);
     }

@@ -75,7 +75,10 @@ public final class WriteTranslator {
                     isReported && Collections.disjoint(statement.writes(), ofCustomSql),
                     current.database);
             plan = planOf(
-                    effects, isReported ? new WriteEffects(statement, false, current.database) : effects, current);
+                    statement.writes(),
+                    effects,
+                    isReported ? new WriteEffects(statement, false, current.database) : effects,
+                    current);
             cache.put(sql, plan);
         }
         return plan;
@@ -118,7 +121,7 @@ public final class WriteTranslator {
         Plans current = plans();
         WriteEffects effects =
                 new WriteEffects(writes.isEmpty() ? SqlSummary.OPAQUE : SqlSummary.of(writes), false, current.database);
-        return planOf(effects, effects, current);
+        return planOf(List.of(), effects, effects, current);
     }
 
     /** Returns the plan that changes all roles and query spaces. */
@@ -128,8 +131,11 @@ public final class WriteTranslator {
         return plan.build(Set.of()).withTables(Set.of(WritePlan.ANY_TABLE));
     }
 
-    /** @param all also has the effects that Hibernate reports */
-    private WritePlan planOf(WriteEffects effects, WriteEffects all, Plans current) {
+    /**
+     * @param inText the writes that may lock guards
+     * @param all also has the effects that Hibernate reports
+     */
+    private WritePlan planOf(List<SqlWrite> inText, WriteEffects effects, WriteEffects all, Plans current) {
         PlanBuilder plan = new PlanBuilder(context, tables);
         if (effects.hasUnknownNames() && !current.isOutdated) {
             plan.lookForNewObjects();
@@ -137,7 +143,9 @@ public final class WriteTranslator {
         if (effects.isOpaque()) {
             plan.addAnything();
         } else {
-            effects.writes().forEach(write -> plan.add(write, Objects.requireNonNull(current.schema)));
+            Set<SqlWrite> stated = new HashSet<>(inText);
+            effects.writes()
+                    .forEach(write -> plan.add(write, stated.contains(write), Objects.requireNonNull(current.schema)));
         }
         Set<SqlTrait> traits = new HashSet<>(effects.traits());
         if (all.traits().contains(SqlTrait.MAY_COMMIT)) {

@@ -9,7 +9,10 @@ import io.concordcache.hibernate.stress.Database;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +137,35 @@ class MariaDbSchemaTest extends SchemaContract {
     @CsvSource({"utf8mb4_bin, 'a ', true", "latin1_general_cs, 'a ', true", "utf8mb4_general_ci, A, false"})
     void theCollationDecidesWhichKeysAreEqual(String collation, String spelling, boolean keepsOthers) {
         checkSpellings("varchar(9) collate " + collation, spelling, keepsOthers);
+    }
+
+    /** An ignored character, an expansion or a contraction would show in some text of up to two characters. */
+    @Test
+    void theUsualCollationsTellAsciiApart() {
+        admin(
+                "create table letter as with recursive n (i) as (select 32 union all select i + 1 from n where i < 126)"
+                        + " select char(i using ascii) c from n",
+                "create table pair (word varchar(2), token varbinary(2)) as select concat(a.c, b.c) word,"
+                        + " lower(rtrim(concat(a.c, b.c))) token from letter a, letter b");
+        String admin = server.adminUrl(ownerUrl);
+        String source = database() == Database.MYSQL
+                ? "collation_name name from information_schema.collations"
+                : "full_collation_name name from information_schema.collation_character_set_applicability";
+        List<String> usual = Stream.of(DatabaseServer.select(
+                                admin,
+                                "select group_concat(name) from (select " + source
+                                        + ") c where name rlike '^[^_]+_(general|unicode|0900|swedish|uca1400_(no|a[is]_))'")
+                        .split(","))
+                .filter(MysqlTypes::tellsAsciiApart)
+                .toList();
+        Predicate<String> equatesTokens = collation -> !DatabaseServer.select(
+                        admin,
+                        "select count(*) from (select 1 from pair group by convert(word using %s) collate %s having min(token) <> max(token)) c"
+                                .formatted(collation.substring(0, collation.indexOf('_')), collation))
+                .equals("0");
+
+        assertThat(usual).contains("utf8mb4_general_ci", "latin1_swedish_ci").noneMatch(equatesTokens);
+        assertThat(equatesTokens).accepts("utf8mb4_roman_ci");
     }
 
     @Test

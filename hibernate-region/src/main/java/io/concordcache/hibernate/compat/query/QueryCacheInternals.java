@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.raft.marshal.MarshalException;
 import java.lang.reflect.Constructor;
 import java.util.List;
+import java.util.Objects;
 import org.hibernate.sql.results.jdbc.internal.CachedJdbcValuesMetadata;
 import org.hibernate.type.BasicType;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,12 @@ public final class QueryCacheInternals {
             return 0;
         }
         return items.size() - (items.getFirst() instanceof CachedJdbcValuesMetadata ? 2 : 1);
+    }
+
+    /** Returns the items of a cached result without its metadata and its count. */
+    public static List<Object> onlyRows(Object result) {
+        List<Object> items = Objects.requireNonNull(rows(result));
+        return items.isEmpty() ? items : items.subList(items.size() - 1 - rowCount(result), items.size() - 1);
     }
 
     /** Returns the caching timestamp of the transaction that loaded a result. */
