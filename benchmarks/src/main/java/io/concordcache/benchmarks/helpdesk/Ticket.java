@@ -28,7 +28,7 @@ public class Ticket extends BaseEntity {
         CLOSED;
 
         static Status of(int number) {
-            return values()[number % values().length];
+            return List.of(values()).get(number % values().length);
         }
     }
 

@@ -20,7 +20,7 @@ class CompareTest {
         List<String> concord = answers(output, "Concord");
         assertThat(concord).startsWith("price 12", "size 1", "not found");
         assertThat(concord.getLast()).endsWith("with 0 wrong answers");
-        assertThat(statements(output, "Concord")).isLessThan(statements(output, "no cache"));
+        assertThat(statements(output, "Concord")).isLessThan(statements(output, "Ehcache"));
     }
 
     private static double statements(String output, String cache) {

@@ -68,8 +68,8 @@ final class HelpdeskComparison {
 
     List<Figure> measure() throws Exception {
         warmUp(deployments, load(Pages.MIX, 5, USERS, 5_000));
-        var _ = compare("one user", deployments, load(Pages.MIX, 5, 1, 300));
-        Load full = load(Pages.MIX, 5, USERS, 1_000);
+        var _ = compare("one user", deployments, load(Pages.MIX, 5, 1, 150));
+        Load full = load(Pages.MIX, 5, USERS, 500);
         for (Series series : compare("full load", deployments, full)) {
             String column = series.deployment.column().title();
             double requests = 2.0 * ROUNDS * full.requests();
@@ -89,10 +89,10 @@ final class HelpdeskComparison {
 
         List<Deployment> pair = deployments.subList(0, 2);
         Phases.concurrently(List.of(0, 1), instance -> pair.getLast().command(instance, HelpdeskMain.GO_AUTOMATIC));
-        warmUp(pair, load(Pages.UNIQUE, 5, USERS, 1_500));
-        var _ = compare("no query recurs, one user", pair, load(Pages.UNIQUE, 0, 1, 250));
-        var _ = compare("no query recurs, full load", pair, load(Pages.UNIQUE, 0, USERS, 1_000));
-        var _ = compare("no query recurs, 5 % writes, one user", pair, load(Pages.UNIQUE, 5, 1, 250));
+        warmUp(pair, load(Pages.UNIQUE, 5, USERS, 1_000));
+        var _ = compare("no query recurs, one user", pair, load(Pages.UNIQUE, 0, 1, 150));
+        var _ = compare("no query recurs, full load", pair, load(Pages.UNIQUE, 0, USERS, 400));
+        var _ = compare("no query recurs, 5 % writes, one user", pair, load(Pages.UNIQUE, 5, 1, 150));
         return figures;
     }
 
@@ -107,6 +107,7 @@ final class HelpdeskComparison {
     }
 
     private List<Series> compare(String title, List<Deployment> columns, Load load) throws Exception {
+        System.err.println("        " + title);
         List<Series> all = columns.stream().map(Series::new).toList();
         for (int round = 0; round < ROUNDS; round++) {
             for (Series series : all) {

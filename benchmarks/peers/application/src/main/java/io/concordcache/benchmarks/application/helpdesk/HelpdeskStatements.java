@@ -30,9 +30,6 @@ import picocli.CommandLine.Option;
 public final class HelpdeskStatements implements Callable<Integer> {
     private static final List<CacheSetup> DECLARED =
             List.of(CacheSetup.SINGLE_NODE, CacheSetup.TWO_CLIENTS, CacheSetup.EHCACHE, CacheSetup.HAZELCAST);
-    private static final List<CacheSetup> ALL = Stream.concat(
-                    DECLARED.stream(), Stream.of(CacheSetup.AUTOMATIC, CacheSetup.AUTOMATIC_CLIENTS))
-            .toList();
 
     @Option(
             names = "--scale",
@@ -78,10 +75,18 @@ public final class HelpdeskStatements implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         measure("", new HelpdeskModel(1), 0, DECLARED);
-        measure("", new HelpdeskModel(1), 5, ALL);
+        measure("", new HelpdeskModel(1), 5, declaredAnd(CacheSetup.AUTOMATIC));
         measure("", new HelpdeskModel(1), 10, DECLARED);
-        measure("Spring Data, ", new SpringDataModel(1), 5, ALL);
-        measure(scale + " times the rows, ", new HelpdeskModel(scale), 5, DECLARED);
+        measure(
+                "Spring Data, ",
+                new SpringDataModel(1),
+                5,
+                declaredAnd(CacheSetup.AUTOMATIC, CacheSetup.AUTOMATIC_CLIENTS));
+        measure(
+                scale + " times the rows, ",
+                new HelpdeskModel(scale),
+                5,
+                List.of(CacheSetup.SINGLE_NODE, CacheSetup.EHCACHE));
         wrongAnswers.forEach(
                 (cache, count) -> figures.add(new Figure("wrong answers", cache.title(), count, Unit.COUNT)));
         FigureTable table = FigureTable.now(
@@ -97,6 +102,10 @@ public final class HelpdeskStatements implements Callable<Integer> {
         Files.writeString(Files.createDirectories(out).resolve("helpdesk.tsv"), table.toText());
         System.out.println(table.toMarkdown());
         return CommandLine.ExitCode.OK;
+    }
+
+    private static List<CacheSetup> declaredAnd(CacheSetup... automatic) {
+        return Stream.concat(DECLARED.stream(), Stream.of(automatic)).toList();
     }
 
     private void measure(String form, HelpdeskModel model, int writePercent, List<CacheSetup> caches) {
