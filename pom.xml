@@ -109,6 +109,7 @@
       io.concordcache.hibernate.ConcordRegionFactory
       io.concordcache.hibernate.ConcordStrategies
       io.concordcache.hibernate.OutboxMapping
+      io.concordcache.hibernate.QueryUse
       io.concordcache.hibernate.RegionFactorySelector
       io.concordcache.hibernate.SqlChanges
       io.concordcache.jcache.CacheEventGapListener
