@@ -47,9 +47,13 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     /** Null until the mapping is known. */
     private volatile @Nullable RoleConversion conversion;
 
+    /** Null if the mapping asks for the entity to be cached. */
+    private final @Nullable QueryRowCredit queryRows;
+
     <R extends BaseRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.ENTITY, role.getFullPath()), type);
         lostCommits = new LostCommitEvictor(region);
+        queryRows = region.context().automatic().roles().contains(role()) ? new QueryRowCredit() : null;
     }
 
     @Override
@@ -126,6 +130,17 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
 
     @Override
     boolean store(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
+        if (queryRows == null || !TransactionSync.of(load.session()).origin().isOfQuery()) {
+            return storeRow(load, key, value, version);
+        }
+        boolean isStored = queryRows.isLeft() && storeRow(load, key, value, version);
+        if (isStored) {
+            queryRows.onStored();
+        }
+        return isStored;
+    }
+
+    private boolean storeRow(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
         long rowVersion = RowVersions.rank(version);
         if (rowVersion == RowVersions.NONE) {
             return super.store(load, key, value, version);
@@ -372,6 +387,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
 
     @Override
     boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
+        if (queryRows != null) {
+            queryRows.onLookup();
+        }
         return EntityHitCheck.allows(session, persister(key), key.id(), context());
     }
 

@@ -109,6 +109,11 @@ public final class LoadOrigin {
         }
     }
 
+    /** Returns whether the rows that are being read are those of an HQL or criteria query, or of a cursor. */
+    public boolean isOfQuery() {
+        return running == null || (running.shape != null && running.shape.isQuery());
+    }
+
     /** Returns whether the running query has reached the database. */
     public boolean hasSentQuery() {
         return running != null && running.preparedStatements > 0;

@@ -188,6 +188,29 @@ class AutomaticSetupTest {
     }
 
     @Test
+    void queriesStopFillingAnEntityUntilItIsLookedUp() {
+        try (SessionFactory factory = Library.open(Map.of(SWITCH, "true"))) {
+            factory.inTransaction(session -> {
+                Library.populate(session);
+                for (long id = 1_000; id < 2_200; id++) {
+                    Library.addBook(session, id, session.find(Author.class, 1L));
+                }
+            });
+            factory.getCache().evictAllRegions();
+            Runnable query = () -> factory.inSession(session ->
+                    session.createQuery("from Book order by id", Book.class).list());
+            query.run();
+            assertThat(factory.getCache().contains(Book.class, 11L)).isTrue();
+            assertThat(factory.getCache().contains(Book.class, 2_000L)).isFalse();
+
+            assertThat(isCached(factory, session -> session.find(Book.class, 2_199L)))
+                    .isTrue();
+            query.run();
+            assertThat(factory.getCache().contains(Book.class, 2_000L)).isTrue();
+        }
+    }
+
+    @Test
     void theMappingWins() {
         String xml = """
                 <entity-mappings xmlns="https://jakarta.ee/xml/ns/persistence/orm" version="3.1">

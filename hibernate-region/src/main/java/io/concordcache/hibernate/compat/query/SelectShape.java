@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param collections by role, those whose elements the statement selects
  * @param alteredEntities the root entities that may have the wrong class, or another reference than their row has
  * @param joinedTargets the root entities that it joins as the targets of references
+ * @param isQuery whether it is an HQL or criteria query, and no load by key
  * @param loadedRole the collection whose loader this is, or null
  * @param isBySubselect whether that loader finds the owners by repeating a query, whose result may have changed
  */
@@ -18,6 +19,7 @@ public record SelectShape(
         Map<String, Coverage> collections,
         Set<String> alteredEntities,
         Set<String> joinedTargets,
+        boolean isQuery,
         @Nullable String loadedRole,
         boolean isBySubselect) {
     /** How the rows of a collection compare with those of a load by key, from worst to best. */
@@ -39,6 +41,7 @@ public record SelectShape(
                 collections.keySet().stream().collect(Collectors.toMap(role -> role, role -> Coverage.PARTIAL)),
                 alteredEntities,
                 joinedTargets,
+                isQuery,
                 null,
                 false);
     }

@@ -64,6 +64,7 @@ final class SelectAnalyzer {
                 collections,
                 analyzer.misreadEntities(),
                 joinedTargets(statement),
+                false,
                 loaded,
                 loaded != null && analyzer.hasRestrictedSubquery());
     }
@@ -83,7 +84,7 @@ final class SelectAnalyzer {
                 }
             }
         }
-        SelectShape shape = new SelectShape(collections, altered, joinedTargets(statement), null, false);
+        SelectShape shape = new SelectShape(collections, altered, joinedTargets(statement), true, null, false);
         return statement.getQueryPart() instanceof QuerySpec ? shape : shape.truncated();
     }
 
