@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DelayedPutFixture.StockFactory;
 import io.concordcache.hibernate.compat.ServiceDecorators;
+import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.raft.config.MicroProfileApplication;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.Expiry;
@@ -89,6 +90,15 @@ class MicroProfileTest {
         assertThatThrownBy(
                         () -> start(builder -> builder.applySetting("hibernate.cache.use_second_level_cache", false)))
                 .hasMessageContaining("has disabled it");
+    }
+
+    @Test
+    void automaticCachingAloneRequestsTheCache() {
+        try (var _ = new MicroProfileApplication(Map.of("concord.hibernate.automatic", "true"), Map.of(), Map.of());
+                var factory = start(_ -> {})) {
+            assertThat(MicroProfileSettings.of(Map.of()).isRequired()).isTrue();
+            assertThat(factory.getSessionFactoryOptions().isQueryCacheEnabled()).isTrue();
+        }
     }
 
     @Test

@@ -132,6 +132,22 @@ class QuarkusHibernateIT {
     }
 
     @Test
+    void automaticCachingNeedsNoAnnotationAndNoHint() throws Exception {
+        try (QuarkusProcess application = packaged.run(database(), CREATE, "-Dconcord.hibernate.automatic=true")) {
+            application.awaitStart();
+            for (String text : List.of("old", "new")) {
+                application.call("note/write/" + text);
+                await().atMost(TIMEOUT).until(() -> {
+                    long before = Long.parseLong(application.call("main/hits"));
+                    assertThat(application.call("note/show")).isEqualTo(text + ", " + text);
+                    return Long.parseLong(application.call("main/hits")) == before + 2;
+                });
+            }
+            assertThat(application.log()).doesNotContain("WARN", "ERROR");
+        }
+    }
+
+    @Test
     void theOutboxInvalidatesWhatWasWrittenDuringAnOutage(@TempDir Path directory) throws Exception {
         String address = address();
         String server = "concord:local?durability=disk&members=" + address + "&directory=" + directory;

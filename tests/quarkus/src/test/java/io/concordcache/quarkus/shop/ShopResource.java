@@ -89,6 +89,21 @@ public class ShopResource {
     }
 
     @POST
+    @Path("note/write/{text}")
+    public void writeNote(@PathParam("text") String text) {
+        Note note = new Note();
+        note.text = text;
+        main.merge(note);
+    }
+
+    @POST
+    @Path("note/show")
+    public String showNote() {
+        return main.find(Note.class, 1L).text + ", "
+                + main.createQuery("select n.text from Note n", String.class).getSingleResult();
+    }
+
+    @POST
     @Path("{unit}/hits")
     public long hits(@PathParam("unit") String unit) {
         var statistics = unit(unit)
