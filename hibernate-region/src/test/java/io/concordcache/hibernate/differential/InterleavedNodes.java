@@ -111,6 +111,7 @@ final class InterleavedNodes implements AutoCloseable {
         nodes = deployment.open(node -> with(more.apply(node)), entities);
         settings.putAll(more.apply(0));
         settings.put("hibernate.hbm2ddl.auto", "none");
+        settings.remove(KeyedQuery.AUTOMATIC);
         reference = openWith(Comparison.NO_CACHE);
         orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
         tables = reference.fromSession(session -> session.doReturningWork(TableDump::new));

@@ -62,7 +62,7 @@ final class Interleavings {
         return random(model.name(), seed);
     }
 
-    private static Random random(String model, long seed) {
+    static Random random(String model, long seed) {
         return new Random(new SplittableRandom(seed).nextLong() ^ model.hashCode());
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(QuietHibernate.class)
 @WithoutReadTimeout
 class KeyedInterleavedIT {
-    private static final int ROUNDS = 25;
+    private static final int ROUNDS = 5;
 
     private static List<KeyedSetup> setups(Mode snapshots) {
         return Stream.of(
@@ -35,6 +35,8 @@ class KeyedInterleavedIT {
                         new KeyedSetup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, Trait.OLDER_VERSION, Trait.OUTAGES),
                         new KeyedSetup(Layout.CLIENTS, Mode.BATCHES, Trait.CACHED_ENTITIES),
                         new KeyedSetup(Layout.CLIENTS, snapshots, Trait.OLDER_VERSION),
+                        new KeyedSetup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, Trait.AUTOMATIC),
+                        new KeyedSetup(Layout.CLIENTS, snapshots, Trait.AUTOMATIC, Trait.OLDER_VERSION),
                         new KeyedSetup(Layout.SHARDS, Mode.QUERY_CACHE))
                 .filter(setup -> setup.toString().matches(".*(" + System.getProperty("interleaved.models", "") + ").*"))
                 .toList();

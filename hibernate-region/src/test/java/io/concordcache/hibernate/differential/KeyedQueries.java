@@ -126,7 +126,7 @@ final class KeyedQueries {
         return all.build().flatMap(queries -> queries).distinct().toList();
     }
 
-    static String on(Class<?> issue, String text) {
+    private static String on(Class<?> issue, String text) {
         return text.replace(" Issue ", " " + issue.getSimpleName() + " ");
     }
 }

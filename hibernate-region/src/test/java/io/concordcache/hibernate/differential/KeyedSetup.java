@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.hibernate.stat.Statistics;
 
 /** Where and how {@link KeyedRound}s run. */
@@ -22,6 +24,8 @@ record KeyedSetup(Layout layout, Mode mode, Set<Trait> traits) {
     enum Trait {
         /** Otherwise only queries are cached. */
         CACHED_ENTITIES,
+        /** The one setting that caches everything, for queries without a hint. */
+        AUTOMATIC,
         /** Node 1 runs an older version of the application, with another layout. */
         OLDER_VERSION,
         /** Node 1 only writes, as far as queries are concerned. */
@@ -45,6 +49,9 @@ record KeyedSetup(Layout layout, Mode mode, Set<Trait> traits) {
             settings.put("jakarta.persistence.sharedCache.mode", "ALL");
             settings.put("hibernate.cache.default_cache_concurrency_strategy", "read-write");
         }
+        if (traits.contains(Trait.AUTOMATIC)) {
+            settings.put(KeyedQuery.AUTOMATIC, "true");
+        }
         if (node == 1 && traits.contains(Trait.OLDER_VERSION)) {
             settings.put(Databases.MAPPING_FILE, KeyedEntities.OLDER_MAPPING);
         }
@@ -55,21 +62,28 @@ record KeyedSetup(Layout layout, Mode mode, Set<Trait> traits) {
     }
 
     /** Consecutive seeds take the kinds of issues in turn. */
-    Optional<String> findDifference(InterleavedNodes nodes, long firstSeed, long rounds) {
-        List<Class<? extends Keyed>> issues = KeyedEntities.ISSUES;
-        for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
-            Class<? extends Keyed> issue = issues.get(Math.floorMod(seed, issues.size()));
-            Optional<String> found = Interleavings.search(
-                    issue.getSimpleName(),
-                    seed,
-                    1,
-                    random -> KeyedRound.generate(issue, traits.contains(Trait.OUTAGES), random),
-                    events -> ScheduleRunner.run(nodes, events));
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+    private List<Event> round(long seed) {
+        Class<? extends Keyed> issue = KeyedEntities.ISSUES.get(Math.floorMod(seed, KeyedEntities.ISSUES.size()));
+        return KeyedRound.generate(issue, traits.contains(Trait.OUTAGES), Interleavings.random("keys", seed));
+    }
+
+    /** Returns the first seed whose round gives a wrong answer, without shrinking it. */
+    OptionalLong findFailingSeed(InterleavedNodes nodes, long firstSeed, long rounds) {
+        return LongStream.range(firstSeed, firstSeed + rounds)
+                .filter(seed -> ScheduleRunner.run(nodes, round(seed))
+                        .filter(found -> found.difference().contains("without a cache"))
+                        .isPresent())
+                .findFirst();
+    }
+
+    private Optional<String> findDifference(InterleavedNodes nodes, long firstSeed, long rounds) {
+        return LongStream.range(firstSeed, firstSeed + rounds)
+                .boxed()
+                .flatMap(
+                        seed -> Interleavings.search(
+                                "keys", seed, 1, _ -> round(seed), events -> ScheduleRunner.run(nodes, events))
+                                .stream())
+                .findFirst();
     }
 
     void assertNoDifference(String url, int rounds) throws Exception {

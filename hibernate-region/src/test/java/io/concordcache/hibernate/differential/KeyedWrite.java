@@ -23,6 +23,7 @@ record KeyedWrite(
         FIND,
         QUERY,
         REFRESH,
+        /** Also increments a version. */
         LOCK,
         DETACH,
         /** Changes the entity while it is read-only, so that the session takes the changes for the row's state. */

@@ -1,9 +1,11 @@
 package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Stateless;
+import io.concordcache.hibernate.differential.KeyedEntities.DynamicVersionedIssue;
 import io.concordcache.hibernate.differential.KeyedEntities.Keyed;
 import io.concordcache.hibernate.differential.KeyedEntities.Person;
 import io.concordcache.hibernate.differential.KeyedEntities.Project;
+import io.concordcache.hibernate.differential.KeyedEntities.VersionedIssue;
 import io.concordcache.hibernate.differential.KeyedWrite.Kind;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
@@ -69,8 +71,7 @@ final class KeyedWriter {
         }
         switch (write.kind()) {
             case REFRESH -> stateful.refresh(attach(stateful, write, entity));
-            case LOCK ->
-                ((EntityManager) stateful).lock(attach(stateful, write, entity), LockModeType.PESSIMISTIC_WRITE);
+            case LOCK -> ((EntityManager) stateful).lock(attach(stateful, write, entity), lockFor(entity));
             case DETACH -> stateful.detach(entity);
             case PRETEND -> {
                 Keyed managed = attach(stateful, write, entity);
@@ -86,6 +87,11 @@ final class KeyedWriter {
             case DELETE -> stateful.remove(attach(stateful, write, entity));
             default -> {}
         }
+    }
+
+    private static LockModeType lockFor(Keyed entity) {
+        boolean isVersioned = entity instanceof VersionedIssue || entity instanceof DynamicVersionedIssue;
+        return isVersioned ? LockModeType.PESSIMISTIC_FORCE_INCREMENT : LockModeType.PESSIMISTIC_WRITE;
     }
 
     private Keyed attach(Session stateful, KeyedWrite write, Keyed entity) {
