@@ -66,6 +66,9 @@ final class OneToOneTargets {
 
     private boolean hasCredit(KeyedLoads loads, EntityPersister target) {
         SessionReads reads = TransactionSync.of(session).reads();
+        if (reads.multiLoad() != null) {
+            return false; // it asks for each owner alone, so the credit could not tell its cost from its gain
+        }
         LoadEventListener.LoadType load = reads.loadType();
         if (load != null && load != LoadEventListener.GET && load != LoadEventListener.IMMEDIATE_LOAD) {
             // An element follows the decision for its collection, or its miss would cost a select that no credit

@@ -139,7 +139,7 @@ public final class KeyedLoads {
         SharedSessionContractImplementor session = execution.getSession();
         SessionReads reads = TransactionSync.of(session).reads();
         if (selectsTarget(execution)) {
-            if (reads.load() != null || reads.multiLoad() != null) { // else no hit has caused it
+            if (reads.load() != null) { // else no hit has caused it
                 onSelectOf(targetOf(select, session));
             }
         } else if (isOfCachedId(execution) && result instanceof List<?> rows) {
