@@ -17,10 +17,12 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.Version;
 import jakarta.transaction.Synchronization;
 import java.io.IOException;
 import java.sql.Connection;
@@ -80,6 +82,18 @@ class CommitWaitsTest {
         Purchase(long id) {
             this.id = id;
         }
+    }
+
+    @Entity(name = "Parcel")
+    static class Parcel {
+        @Id
+        long id;
+
+        @Version
+        int version;
+
+        @Column(unique = true)
+        String label;
     }
 
     public static final class Procedures {
@@ -147,7 +161,8 @@ class CommitWaitsTest {
             }
             return sql;
         });
-        SessionFactory factory = database.open(settings, Item.class, LooseItem.class, AuditRow.class, Purchase.class);
+        SessionFactory factory =
+                database.open(settings, Item.class, LooseItem.class, AuditRow.class, Purchase.class, Parcel.class);
         if (factories.isEmpty()) {
             factory.inTransaction(session -> {
                 LongStream.rangeClosed(1, 20).forEach(id -> session.persist(new Item(id, "old")));
@@ -223,7 +238,10 @@ class CommitWaitsTest {
     }
 
     private void assertWaitsOnACluster(SessionFactory factory) {
-        assertSteps(factory, session -> session.persist(new AuditRow()), EARLY_LOCK, SQL, LATE_UNLOCK);
+        assertSteps(
+                factory, session -> session.persist(new Purchase(ids.incrementAndGet())), EARLY_LOCK, SQL, LATE_UNLOCK);
+        // The guard of the row has the identifier that the statement returns.
+        assertSteps(factory, session -> session.persist(new AuditRow()), SQL, LOCK, LATE_UNLOCK);
         assertSteps(
                 factory, session -> session.persist(new Item(ids.incrementAndGet(), "new")), EARLY_LOCK, SQL, UNLOCK);
         assertSteps(
@@ -326,6 +344,23 @@ class CommitWaitsTest {
         assertThat(selects(factory, () -> name(factory))).isZero();
         assertThat(factory.getCache().contains(Item.class, lastInserted)).isTrue();
         assertCurrent(factory);
+    }
+
+    @Test
+    void aVersionSparesTheChecksOfARowsOldKeys() {
+        SessionFactory factory = open();
+        factory.inTransaction(session -> session.persist(new Parcel()));
+
+        assertSteps(
+                factory,
+                session -> {
+                    session.find(Parcel.class, 0L).label = newName();
+                    session.persist(new Purchase(ids.incrementAndGet()));
+                },
+                EARLY_LOCK,
+                SQL,
+                SQL,
+                LATE_UNLOCK);
     }
 
     @Test

@@ -173,8 +173,16 @@ public final class GuardLocker {
         return new RowChange(MutationType.INSERT, RowValues.EMPTY, new RowValues(after).with(id), null, false);
     }
 
-    /** Returns null unless the session knows a state that the row has had. */
+    /**
+     * Returns null unless the session knows a state that the row has had. Without a version or a further key, that state only tells which columns are
+     * unchanged, which is not worth the early lock that its checks prevent.
+     */
     private @Nullable RowSnapshot snapshotOf(EntityRow entity) {
+        if (layout.version() == null
+                && layout.keys().size() == 1
+                && region.context().store().store().isClustered()) {
+            return null;
+        }
         return entity.snapshot() instanceof RowSnapshot snapshot && locks.rows().isAfterRollbacks(snapshot.since())
                 ? snapshot
                 : null;
