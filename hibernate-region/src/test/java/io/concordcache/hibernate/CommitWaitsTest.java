@@ -279,8 +279,12 @@ class CommitWaitsTest {
         try (LocalCluster cluster = LocalCluster.start(3);
                 CacheStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
                 CacheStore single = MemberStore.start(MemberSettings.memory())) {
-            assertWaitsOnACluster(open(client, Map.of()));
-            assertWaitsOnACluster(open(cluster.store(cluster.members().get(0).id()), Map.of()));
+            for (CacheStore store :
+                    List.of(client, cluster.store(cluster.members().get(0).id()))) {
+                SessionFactory factory = open(store, Map.of());
+                assertWaitsOnACluster(factory);
+                assertAVersionSparesTheChecks(factory);
+            }
             assertSteps(open(single, Map.of()), session -> session.persist(new AuditRow()), SQL, LOCK, UNLOCK);
             factories.forEach(SessionFactory::close);
         }
@@ -346,15 +350,16 @@ class CommitWaitsTest {
         assertCurrent(factory);
     }
 
-    @Test
-    void aVersionSparesTheChecksOfARowsOldKeys() {
-        SessionFactory factory = open();
-        factory.inTransaction(session -> session.persist(new Parcel()));
+    /** The near cache rules out the writes that a version does not show, which needs a read lease. */
+    private void assertAVersionSparesTheChecks(SessionFactory factory) {
+        Parcel parcel = new Parcel();
+        parcel.id = ids.incrementAndGet();
+        factory.inTransaction(session -> session.persist(parcel));
 
         assertSteps(
                 factory,
                 session -> {
-                    session.find(Parcel.class, 0L).label = newName();
+                    session.find(Parcel.class, parcel.id).label = newName();
                     session.persist(new Purchase(ids.incrementAndGet()));
                 },
                 EARLY_LOCK,
