@@ -75,6 +75,11 @@ public final class Databases {
                 || "concord".equals(settings.get("hibernate.cache.region.factory_class"))) {
             registry.applySetting(VerifiedHits.SETTING, "off"); // the default samples by time, so counts would vary
         }
+        if (settings.containsKey("hibernate.cache.concord.store")
+                || settings.containsKey("hibernate.cache.concord.uri")) {
+            // Whether a test's first query meets a standing lock would depend on how long its earlier commits took.
+            registry.applySetting("hibernate.cache.concord.standing-locks", "false");
+        }
         settings.forEach(registry::applySetting);
         MetadataSources sources = new MetadataSources(registry.build()).addAnnotatedClasses(entities);
         if (settings.get(MAPPING_FILE) instanceof String resource) {

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which commands the commits of an unqueried table send with {@code standing-locks}, and what its queries then see. */
+/** Which commands the commits of an unqueried table send, and what its queries then see. */
 @WithoutReadTimeout
 @Tag("slow")
 class StandingLocksTest {
@@ -198,17 +198,18 @@ class StandingLocksTest {
         settings.put("hibernate.cache.concord.store", store);
         settings.put("hibernate.cache.region_prefix", prefix);
         settings.put("hibernate.connection.provider_class", new Connections());
+        settings.put(SETTING, "true"); // the default, which the fixture overrides
         settings.putAll(more);
         return closedAtEnd(database.open(settings, Audit.class, Item.class));
     }
 
     private SessionFactory writer(CacheStore store) {
-        return open(recorded(store), Map.of(SETTING, "true"));
+        return open(recorded(store), Map.of());
     }
 
-    /** Opens another node, without the setting. */
+    /** Opens another node that only answers announcements, as release 0.7.0 does by default. */
     private SessionFactory reader() {
-        return open(client(), Map.of());
+        return open(client(), Map.of(SETTING, "false"));
     }
 
     private static void insert(SessionFactory factory) {
@@ -296,13 +297,7 @@ class StandingLocksTest {
     private void writeForLong(Runnable write) {
         SessionFactory clock = open(
                 recorded(client()),
-                Map.of(
-                        SETTING,
-                        "true",
-                        "hibernate.cache.region_prefix",
-                        "clock",
-                        "hibernate.cache.concord.lock-timeout",
-                        "7s"));
+                Map.of("hibernate.cache.region_prefix", "clock", "hibernate.cache.concord.lock-timeout", "7s"));
         eventually(() -> {
             write.run();
             insert(clock);
@@ -374,6 +369,63 @@ class StandingLocksTest {
                 .toList();
         Entry entry = store.get(region, parts.get(0), ReadLevel.LINEARIZABLE);
         return entry != null && entry.value().equals(parts.get(1));
+    }
+
+    /** Returns whether the query was a hit. */
+    private static boolean hasNote(SessionFactory factory, String note) {
+        long before = factory.getStatistics().getQueryCacheHitCount();
+        factory.inSession(
+                session -> assertThat(session.createSelectionQuery("select note from Audit where id = 1", String.class)
+                                .setCacheable(true)
+                                .getSingleResult())
+                        .isEqualTo(note));
+        return factory.getStatistics().getQueryCacheHitCount() > before;
+    }
+
+    @Test
+    void aStandingLockReplacesGuardsUntilTheirReaderAsks() throws IOException {
+        SessionFactory writer = writer(storeOf(Writer.CLIENT));
+        SessionFactory reader = open(client(), Map.of());
+        insert(writer);
+        assertThat(sent)
+                .as("the first commit locks guards")
+                .anyMatch(command -> command instanceof SoftLockCommand.SoftLock lock
+                        && lock.slots().stream()
+                                .anyMatch(key -> key.cacheId()
+                                        == timestamps(writer).guards().cacheId()));
+        Runnable update = () -> writer.inTransaction(session ->
+                session.find(Audit.class, 1L).note = UUID.randomUUID().toString());
+        awaitSilent(update::run);
+        awaitStandingLock(writer);
+
+        writer.inTransaction(session -> session.find(Audit.class, 1L).note = "first");
+        eventually(() -> {
+            hasNote(reader, "first");
+            insert(writer);
+            return hasNote(reader, "first");
+        });
+        writer.inTransaction(session -> session.find(Audit.class, 1L).note = "second");
+        hasNote(reader, "second");
+    }
+
+    @Test
+    @Tag("long")
+    void hitsAloneKeepTheLockOffATable() throws IOException {
+        CacheStore store = storeOf(Writer.CLIENT);
+        SessionFactory writer = writer(store);
+        SessionFactory loader = reader();
+        SessionFactory reader = open(client(), Map.of());
+        insert(writer);
+        eventually(() -> hasNote(loader, null));
+        assertThat(hasNote(reader, null)).isTrue();
+        writeForLong(() -> insert(writer));
+        assertThat(standingLocks()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void anAutomaticallyCachedTableWithGeneratedIdsIsInsertedSilently() throws IOException {
+        awaitStandingLock(open(recorded(storeOf(Writer.CLIENT)), Map.of("hibernate.cache.concord.automatic", "true")));
     }
 
     @Test
@@ -548,9 +600,8 @@ class StandingLocksTest {
     @Test
     @Tag("long")
     void theLockOfACrashedHolderExpires() throws IOException {
-        SessionFactory writer = open(
-                recorded(storeOf(Writer.CLIENT)),
-                Map.of(SETTING, "true", "hibernate.cache.concord.lock-timeout", "1s"));
+        SessionFactory writer =
+                open(recorded(storeOf(Writer.CLIENT)), Map.of("hibernate.cache.concord.lock-timeout", "1s"));
         SessionFactory reader = reader();
         duringStandingCommit(writer, connection -> {
             connection.commit();
@@ -563,7 +614,7 @@ class StandingLocksTest {
     @Tag("long")
     void aTableThatHasBeenQueriedOnceIsNotLocked() throws IOException {
         SessionFactory writer = writer(storeOf(Writer.CLIENT));
-        count(open(client(), Map.of(SETTING, "true")), true);
+        count(open(client(), Map.of()), true);
         writeForLong(() -> insert(writer));
         assertThat(standingLocks()).isZero();
     }
@@ -580,11 +631,11 @@ class StandingLocksTest {
 
     @Test
     @Tag("long")
-    void aSingleNodeAndTheDefaultSettingsTakeNoStandingLock() throws IOException {
-        SessionFactory byDefault = open(recorded(storeOf(Writer.CLIENT)), Map.of());
+    void aSingleNodeAndANodeThatHasOptedOutTakeNoStandingLock() throws IOException {
+        SessionFactory optedOut = open(recorded(storeOf(Writer.CLIENT)), Map.of(SETTING, "false"));
         SessionFactory single = writer(closedAtEnd(MemberStore.start(MemberSettings.memory())));
         writeForLong(() -> {
-            insert(byDefault);
+            insert(optedOut);
             insert(single);
             count(single, true);
         });
@@ -611,8 +662,6 @@ class StandingLocksTest {
         SessionFactory writer = open(
                 recorded(store),
                 Map.of(
-                        SETTING,
-                        "true",
                         "hibernate.transaction.coordinator_class",
                         "jta",
                         "hibernate.transaction.jta.platform",
@@ -634,9 +683,8 @@ class StandingLocksTest {
     @Test
     @Tag("long")
     void withTheOutboxACommitSendsNothingAndAnOutageIsReplayed() throws IOException {
-        SessionFactory writer = open(
-                recorded(storeOf(Writer.CLIENT)),
-                Map.of(SETTING, "true", "hibernate.cache.concord.on-unavailable", "outbox"));
+        SessionFactory writer =
+                open(recorded(storeOf(Writer.CLIENT)), Map.of("hibernate.cache.concord.on-unavailable", "outbox"));
         SessionFactory reader = reader();
         awaitStandingLock(writer);
         hasLease = false;

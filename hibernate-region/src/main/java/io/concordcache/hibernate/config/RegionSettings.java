@@ -80,7 +80,7 @@ import org.jspecify.annotations.Nullable;
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
  * @param awaitUnlock whether a commit returns only when its new state is cached; null by default, for true on a single node and false on a cluster
- * @param standingLocks whether a node of a cluster keeps the query spaces of unqueried tables locked while it writes them; false by default
+ * @param standingLocks whether a node of a cluster keeps the query spaces of unqueried tables locked while it writes them; true by default
  * @param readTimeout how long a read waits for a cluster: 1 ms to 1 m, {@link ReadDeadline#ADAPTIVE} (the default), or null for the
  *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
@@ -202,7 +202,7 @@ public record RegionSettings(
                 ours.get(AWAIT_UNLOCK) == null
                         ? null
                         : parse(ours, AWAIT_UNLOCK, true, Switches::parse, "true or false"),
-                parse(ours, STANDING_LOCKS, false, Switches::parse, "true or false"),
+                parse(ours, STANDING_LOCKS, true, Switches::parse, "true or false"),
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseOutboxLease(ours),

@@ -37,6 +37,8 @@ public final class GuardRegion extends BaseRegion {
     /** The guards of one table, and the query spaces in whose place writers lock them. */
     private record Table(RoleHandle role, List<Bytes> spaces) {}
 
+    private record OfQuery(List<Guard> guards) implements SessionReads.Guards {}
+
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
     private final RoleCounters history = counters().of(RegionConfiguration.GUARDS);
     private volatile @Nullable GuardLayouts layouts;
@@ -91,7 +93,7 @@ public final class GuardRegion extends BaseRegion {
                 && store().detectsConflicts()
                 && store().lease().allowsChecks()
                 && store().store().outage() == null
-                && !store().standing().isAttached()
+                && roleOf(layout.table().name()).guardedSpaces().stream().noneMatch(store().standing()::isAnnounced)
                 && context().writers().knowsLayouts()
                 && !context().database().isCatalogOutdated()
                 && !context()
@@ -122,9 +124,14 @@ public final class GuardRegion extends BaseRegion {
 
     /** Returns the guards that the result of a query needs besides its spaces. The query cache must have admitted the query. */
     public List<Guard> guardsOf(SessionReads.Query query) {
-        return Objects.requireNonNull(layouts())
+        if (query.guards() instanceof OfQuery known) {
+            return known.guards;
+        }
+        List<Guard> guards = Objects.requireNonNull(layouts())
                 .ofQuery(query.statement().getSqlString())
                 .guardsOf(query.spaces(), query.boundValues());
+        query.setGuards(new OfQuery(guards));
+        return guards;
     }
 
     /** Returns the guards to store with a result. Those of its rows are added once a write has outdated a result of its text. */

@@ -29,7 +29,7 @@ record LookupHistory(double hitShare, double roundTripNanos, double statementNan
         return new LookupHistory(share, average(roundTripNanos, nanos), statementNanos);
     }
 
-    /** Follows a lookup that was neither awaited nor sent, as without a near cache. */
+    /** Follows a lookup that was neither awaited nor measured, as without a near cache. */
     LookupHistory afterOmittedLookup() {
         double share = Math.min(1, hitShare + MIN_SHARE * WEIGHT / PROBE_INTERVAL);
         return new LookupHistory(share, roundTripNanos, statementNanos);

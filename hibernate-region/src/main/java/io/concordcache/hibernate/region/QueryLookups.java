@@ -1,19 +1,71 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.sql.TextCache;
 import io.concordcache.hibernate.transaction.SessionReads;
+import io.concordcache.raft.core.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps the {@link RemoteLookups} of each recent SQL text, because the queries of one region differ widely in their hits and durations. Thread-safe. */
+/**
+ * Keeps the {@link RemoteLookups} of each recent SQL text of a client, because the queries of one region differ widely in their hits and durations.
+ * Thread-safe.
+ */
 final class QueryLookups {
-    private final TextCache<RemoteLookups> results = new TextCache<>(lookups -> 1);
+    private record OfText(RemoteLookups results, RemoteLookups checks) {}
+
+    private final TextCache<OfText> texts = new TextCache<>(_ -> 1);
 
     /** Returns the lookups of the query's results. */
     RemoteLookups ofResults(SessionReads.Query query) {
+        return of(query).results;
+    }
+
+    /**
+     * Returns the lookups of the spaces and guards that have left the near cache since this client last read a result, usually because of a write.
+     * They hit if the result is still current.
+     *
+     * @param name the key of the result, which is local
+     * @return null if this read needs no such lookup
+     */
+    @Nullable
+    RemoteLookups ofChecks(BaseRegion results, Bytes name, TimestampsRegionImpl timestamps, SessionReads.Query query) {
+        return !results.reader().isMember()
+                        && needsRoundTrip(timestamps, query)
+                        && results.reader().wasRead(name)
+                ? of(query).checks
+                : null;
+    }
+
+    private static boolean needsRoundTrip(TimestampsRegionImpl timestamps, SessionReads.Query query) {
+        GuardRegion guards = timestamps.guards();
+        if (!timestamps.isUsable() || !guards.isUsable() || timestamps.store().isSlow()) {
+            return false;
+        }
+        for (Guard guard : guards.guardsOf(query)) {
+            if (isRemote(guards, guard.key())) {
+                return true;
+            }
+        }
+        for (String space : query.spaces()) {
+            if (isRemote(timestamps, KeyCodec.ofQuerySpace(space))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A key that this node is storing is about to return. */
+    private static boolean isRemote(BaseRegion region, Bytes key) {
+        return !region.reader().isLocal(key) && !region.writer().isPending(key);
+    }
+
+    private OfText of(SessionReads.Query query) {
         String sql = query.statement().getSqlString();
-        RemoteLookups known = results.get(sql);
+        OfText known = texts.get(sql);
         if (known == null) {
-            known = new RemoteLookups();
-            results.put(sql, known);
+            known = new OfText(new RemoteLookups(), new RemoteLookups());
+            texts.put(sql, known);
         }
         return known;
     }

@@ -152,9 +152,15 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             results.miss(query, MissReason.NOT_AWAITED);
             return null;
         }
-        if (!isLocal
-                && session.getFactory().getCache().getTimestampsCache().getRegion()
-                        instanceof TimestampsRegionImpl timestamps) {
+        TimestampsRegionImpl timestamps = timestampsOf(session);
+        RemoteLookups checks = isLocal ? remote.ofChecks(this, name, timestamps, query) : null;
+        if (checks != null && !checks.isWorthWaiting()) {
+            checks.recordOmission();
+            timestamps.prefetch(query);
+            results.miss(query, MissReason.OUTDATED);
+            return null;
+        }
+        if (!isLocal) {
             timestamps.prefetch(query);
             timestamps.guards().prefetch(timestamps.guards().guardsOf(query));
         }
@@ -167,6 +173,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         () -> lookUp(name, tag.get(), false, version -> true));
         if (!(result instanceof MissReason)) {
             query.outcome().setResultTime(QueryCacheInternals.timestamp(result));
+            if (checks != null && !measureCheck(checks, result, query, session)) {
+                results.rejected(query);
+                return null;
+            }
         }
         if (!(result instanceof MissReason)
                 && context().writeBackGuard() instanceof WriteBackGuard guard
@@ -334,10 +344,25 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                                 space -> TransactionSync.of(session).pending().coverSpace(timestamps, space));
     }
 
+    private static TimestampsRegionImpl timestampsOf(SharedSessionContractImplementor session) {
+        return (TimestampsRegionImpl)
+                session.getFactory().getCache().getTimestampsCache().getRegion();
+    }
+
     private static GuardRegion guardsOf(SharedSessionContractImplementor session) {
-        return ((TimestampsRegionImpl)
-                        session.getFactory().getCache().getTimestampsCache().getRegion())
-                .guards();
+        return timestampsOf(session).guards();
+    }
+
+    /** Returns whether a result is current, and records whether that was worth its round trip. */
+    private static boolean measureCheck(
+            RemoteLookups checks, Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
+        long began = System.nanoTime();
+        boolean isCurrent = isUpToDate(result, query, session) && brokenGuard(result, query, session) == null;
+        checks.record(isCurrent, began);
+        if (!isCurrent) {
+            TransactionSync.of(session).reads().timeStatement(checks::recordStatement);
+        }
+        return isCurrent;
     }
 
     /** Returns a guard that a write has locked since the result was loaded, or that is missing. Returns null if there is none. */

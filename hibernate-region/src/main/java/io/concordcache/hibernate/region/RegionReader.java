@@ -134,6 +134,16 @@ public final class RegionReader implements RemovalSource {
                 : null;
     }
 
+    /** Returns whether this node has read the key's local entry before. */
+    boolean wasRead(Bytes key) {
+        NearEntry known = near == null ? null : near.peek(key);
+        return known != null && peekEntry(key) instanceof Entry entry && known.isDecodedFrom(entry);
+    }
+
+    boolean isMember() {
+        return isMember;
+    }
+
     @Override
     public long clears(Bytes prefix) {
         return Objects.requireNonNullElse(store.read(region, () -> reader.clears(prefix)), 0L);

@@ -33,7 +33,8 @@ public final class RemoteLookups {
         }
     }
 
-    private synchronized void recordOmission() {
+    /** Records a lookup whose outcome stays unknown. */
+    synchronized void recordOmission() {
         history = history.afterOmittedLookup();
     }
 

@@ -24,6 +24,9 @@ final class StoredSpaceMarkers implements SpaceMarkers {
     /** Short enough to object to an announcement before its lock is taken. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(400);
 
+    /** Hits alone keep a table queried, because guards let a result outlive any number of writes. */
+    private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(10);
+
     private static final Bytes QUERIED = Bytes.wrap(new byte[] {'Q'});
     private static final Bytes UNQUERIED = Bytes.wrap(new byte[] {'U'});
 
@@ -69,7 +72,20 @@ final class StoredSpaceMarkers implements SpaceMarkers {
      * @param when {@link Condition#ANY} to prevent later locks also if none has been announced, and otherwise {@link Condition#PRESENT}
      */
     void demand(Bytes space, Condition when) {
-        if (!isCheckDue(space) || !region.isUsable()) {
+        if (isCheckDue(space, CHECK_INTERVAL)) {
+            check(space, when);
+        }
+    }
+
+    /** Keeps the space queried, as a best effort. Does not wait. */
+    void renewDemand(Bytes space) {
+        if (isCheckDue(space, RENEWAL_INTERVAL)) {
+            check(space, Condition.ANY);
+        }
+    }
+
+    private void check(Bytes space, Condition when) {
+        if (!region.isUsable()) {
             return;
         }
         Bytes key = keyOf(space);
@@ -86,12 +102,12 @@ final class StoredSpaceMarkers implements SpaceMarkers {
         }
     }
 
-    private boolean isCheckDue(Bytes space) {
+    private boolean isCheckDue(Bytes space, Duration interval) {
         long now = System.nanoTime();
         Long last = checkedNanos.get(space);
         return last == null
                 ? checkedNanos.putIfAbsent(space, now) == null
-                : now - last >= CHECK_INTERVAL.toNanos() && checkedNanos.replace(space, last, now);
+                : now - last >= interval.toNanos() && checkedNanos.replace(space, last, now);
     }
 
     private void demandUnlessDone(Bytes key, @Nullable Entry marker, Condition when) {

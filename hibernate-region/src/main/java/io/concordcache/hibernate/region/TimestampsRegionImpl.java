@@ -121,6 +121,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 : readRemote(space, transaction.reads().query());
         if (entry != null) {
             lookups.hit(isLocal);
+            if (store().standing().isAttached()) {
+                markers.renewDemand(space);
+            }
             boolean isShown = transaction.view().shows(entry.version());
             if (transaction.reads().query() instanceof SessionReads.Query query
                     && entry.version() >= query.outcome().resultTime()) {
@@ -164,7 +167,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         }
     }
 
-    /** Lets commits rely on standing locks, if the settings ask for them. */
+    /** Lets commits rely on standing locks, unless the settings forbid that. */
     public void startStandingLocks() {
         if (context().settings().standingLocks()) {
             store().standing().attach(this, markers);

@@ -222,7 +222,9 @@ public final class GuardLocker {
             boolean isSpaceUnchanged = timestamps.isLocallyUnchangedSince(space, since);
             return region.holdsLocallySince(layout.ofTable(Guard.UNVERSIONED), since) && isSpaceUnchanged;
         };
-        locks.lockOnConflictUnless(
-                isRuledOut, checks, role, () -> lock(change.ofUnknownRow(layout).guardsIn(layout)));
+        locks.lockOnConflictUnless(isRuledOut, checks, role, () -> {
+            region.context().store().standing().fetchMarker(space); // a standing lock fails each check
+            lock(change.ofUnknownRow(layout).guardsIn(layout));
+        });
     }
 }

@@ -66,25 +66,41 @@ public final class StandingLocks implements ExitHook.Task {
                 .allMatch(space -> space != null && space.lock.isStanding() && space.lock.covers(space.view()));
     }
 
+    /** Counts a commit that needs no more than the locks of these spaces. */
+    public void onCommit(Set<Bytes> keys) {
+        Timestamps attached = timestamps;
+        if (attached != null) {
+            keys.forEach(key -> spaces.computeIfAbsent(key, same -> new Space(attached, key))
+                    .onCommit());
+        }
+    }
+
+    /** Returns whether a writer has announced a standing lock on the space, and no query has objected, as far as this node knows. */
+    public boolean isAnnounced(Bytes key) {
+        Timestamps attached = timestamps;
+        return attached != null && attached.markers.read(key).state() == SpaceMarkers.State.UNQUERIED;
+    }
+
+    /** Starts to find out whether the space {@link #isAnnounced}. */
+    public void fetchMarker(Bytes key) {
+        Timestamps attached = timestamps;
+        if (attached != null) {
+            attached.markers.fetch(key);
+        }
+    }
+
     /**
-     * Counts a commit that changes only these spaces, and lets it rely on their standing locks.
+     * Lets a commit that changes only these spaces rely on their standing locks.
      *
      * @return null if the commit needs a lock of its own. Otherwise what to call when the database transaction has certainly ended; if that returns
      *     false, the caller must invalidate the spaces
      */
     public @Nullable BooleanSupplier claim(List<Bytes> keys) {
-        Timestamps attached = timestamps;
-        if (attached == null) {
-            return null;
-        }
-        List<Space> all = keys.stream()
-                .map(key -> spaces.computeIfAbsent(key, same -> new Space(attached, key)))
-                .toList();
-        all.forEach(Space::onCommit);
         List<BooleanSupplier> ends = new ArrayList<>();
-        for (Space space : all) {
-            StandingLock.Claim claim = space.lock.isStanding() ? space.lock.claim(space.view()) : null;
-            if (claim == null) {
+        for (Bytes key : keys) {
+            Space space = spaces.get(key);
+            StandingLock.Claim claim = space != null && space.lock.isStanding() ? space.lock.claim(space.view()) : null;
+            if (space == null || claim == null) {
                 var _ = endAll(ends);
                 return null;
             }

@@ -42,6 +42,7 @@ public final class SessionReads {
         private @Nullable Long servedResultTime;
         private int loads;
         private final long timestamp;
+        private @Nullable Guards guards;
         private @Nullable Runnable onEnd;
         private @Nullable LongConsumer timer;
         private long timedSinceNanos;
@@ -133,6 +134,14 @@ public final class SessionReads {
             this.spaces = spaces;
         }
 
+        public @Nullable Guards guards() {
+            return guards;
+        }
+
+        public void setGuards(Guards guards) {
+            this.guards = guards;
+        }
+
         public ColumnSnapshots snapshots() {
             if (snapshots == null) {
                 snapshots = new ColumnSnapshots();
@@ -207,6 +216,9 @@ public final class SessionReads {
 
     /** What a statement may still send to one region. Its state belongs to the region. */
     public interface Budget {}
+
+    /** The guards that a statement's result needs. Their state belongs to their region. */
+    public interface Guards {}
 
     /** A load by id in progress. */
     public record Load(LoadEvent event, LoadEventListener.LoadType type) {}

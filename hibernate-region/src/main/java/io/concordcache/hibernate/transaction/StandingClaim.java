@@ -1,7 +1,9 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.value.Bytes;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +25,37 @@ final class StandingClaim {
 
     /** Returns null if the request must be sent. */
     static @Nullable StandingClaim tryAcquire(StoreConnection store, LockRequest request) {
+        if (store.standing().isAttached()) {
+            store.standing().onCommit(coveringSpaces(request));
+        }
         BooleanSupplier end = isEligible(store, request) ? store.standing().claim(keysOf(request)) : null;
         return end == null ? null : new StandingClaim(store, List.copyOf(request.keys()), end);
+    }
+
+    /**
+     * Returns the query spaces whose locks would make the request unnecessary, or none if it needs more. Writers lock a space in place of its guards once
+     * it has been announced.
+     */
+    private static Set<Bytes> coveringSpaces(LockRequest request) {
+        if (!request.roleLocks().isEmpty()
+                || !request.checks().stream().map(ConflictCheck::role).allMatch(StandingClaim::isOfQueries)) {
+            return Set.of();
+        }
+        Set<Bytes> all = new HashSet<>();
+        for (LockTarget key : request.keys()) {
+            if (!isOfQueries(key.role())) {
+                return Set.of();
+            }
+            all.addAll(
+                    key.region().isTimestamps()
+                            ? List.of(key.key())
+                            : key.role().guardedSpaces());
+        }
+        return all;
+    }
+
+    private static boolean isOfQueries(RoleHandle role) {
+        return role.region().isTimestamps() || !role.guardedSpaces().isEmpty();
     }
 
     /** Returns whether {@link #tryAcquire} would succeed now. */

@@ -100,6 +100,8 @@ class RegionSettingsTest {
         assertThat(of("invalidate-only", on).invalidateOnly()).isTrue();
         assertThat(of("await-unlock", off).awaitUnlock()).isFalse();
         assertThat(of("standing-locks", on).standingLocks()).isTrue();
+        assertThat(of("standing-locks", off).standingLocks()).isFalse();
+        assertThat(of("verify", on).standingLocks()).as("by default").isTrue();
         assertThat(of("verify", off).verify().isEnabled()).isFalse();
         assertThat(of("read-timeout", off).readTimeout()).isNull();
     }

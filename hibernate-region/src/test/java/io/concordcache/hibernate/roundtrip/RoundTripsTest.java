@@ -139,6 +139,7 @@ class RoundTripsTest {
     /** Repeats a scenario, because a lease that lapses on a busy machine adds round trips. */
     static void eventually(ThrowingRunnable scenario) {
         await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
                 .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(scenario);
@@ -349,6 +350,35 @@ class RoundTripsTest {
                         .isEqualTo(whenWarm);
             }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guard", "space"})
+    void aClientStopsWaitingToLearnThatItsResultIsOutdated(String lock) {
+        String query = "select title as " + lock + " from Book where id = 199";
+        Runnable read =
+                () -> client.inTransaction(session -> assertThat(session.createSelectionQuery(query, String.class)
+                                .setCacheable(true)
+                                .getSingleResult())
+                        .isEqualTo(uncached.fromSession(other -> other.find(Book.class, 199L).title)));
+        Runnable write = () -> member.inTransaction(session -> {
+            if (lock.equals("guard")) {
+                session.find(Book.class, 199L).title = "t" + System.nanoTime();
+            } else {
+                session.createMutationQuery("update Book set title = :title where id > 198 and id < 200")
+                        .setParameter("title", "t" + System.nanoTime())
+                        .executeUpdate();
+            }
+        });
+        eventually(() -> {
+            for (int i = 0; i < 20; i++) {
+                eventually(() -> assertThat(cost(client, read).statements).isZero());
+                write.run();
+            }
+            Cost outdated = cost(client, read);
+            assertThat(List.of(outdated.statements, outdated.waits)).containsExactly(1L, 0L);
+        });
+        eventually(() -> assertThat(cost(client, read).statements).isZero());
     }
 
     @Test

@@ -62,8 +62,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "any of ${COMPLETION-CANDIDATES} (all but awaited, standing, leased and watching); ratios need none")
+            description = "any of ${COMPLETION-CANDIDATES} (all but awaited, leased and watching); ratios need none")
     private List<Column> columns = new ArrayList<>();
 
     @Option(
@@ -85,7 +84,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
                 names = "--round-trips",
                 description =
                         "measure small transactions with 10 and 40 ms per round trip, in place of the phases, for none,"
-                                + " member, client, awaited and standing; takes about 6 minutes")
+                                + " member, client and awaited; takes about 6 minutes")
         boolean roundTrips;
 
         @Option(names = "--commits", description = "like --round-trips, but only count the round trips of three writes")
@@ -242,11 +241,11 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             return EnumSet.copyOf(columns);
         }
         if (comparison.roundTrips || comparison.commits) {
-            return EnumSet.of(Column.NONE, Column.MEMBER, Column.CLIENT, Column.AWAITED, Column.STANDING);
+            return EnumSet.of(Column.NONE, Column.MEMBER, Column.CLIENT, Column.AWAITED);
         }
         return comparison.users
                 ? EnumSet.of(Column.NONE, Column.MEMBER, Column.CLIENT, Column.AWAITED, Column.LEASED, Column.HAZELCAST)
-                : EnumSet.complementOf(EnumSet.of(Column.AWAITED, Column.STANDING, Column.LEASED, Column.WATCHING));
+                : EnumSet.complementOf(EnumSet.of(Column.AWAITED, Column.LEASED, Column.WATCHING));
     }
 
     private List<Deployment> started(List<Deployment> deployments) throws Exception {

@@ -172,7 +172,7 @@ final class Report {
             case NONE -> "map";
             case SINGLE -> "concord dotted";
             case MEMBER -> "concord dashed";
-            case CLIENT, AWAITED, STANDING, LEASED, WATCHING -> "concord";
+            case CLIENT, AWAITED, LEASED, WATCHING -> "concord";
             case EHCACHE, HAZELCAST, REDISSON -> column.toString();
         };
         return new Chart.Line(

@@ -30,7 +30,7 @@ public final class CacheSettings {
                         + ConcordServerSubject.id(node.number()) + "&durability=disk&directory="
                         + node.directory().resolve("data"));
             // A client learns of the other servers from this one, and then chooses its own.
-            case CLIENT, AWAITED, STANDING, LEASED, WATCHING ->
+            case CLIENT, AWAITED, LEASED, WATCHING ->
                 concord("concord://" + addresses(node).get(node.number()));
             case EHCACHE -> ehcache();
             case HAZELCAST -> hazelcast(node);

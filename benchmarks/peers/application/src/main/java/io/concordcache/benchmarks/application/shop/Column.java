@@ -15,8 +15,6 @@ public enum Column {
     CLIENT("Concord client"),
     /** Like {@link #CLIENT}, with {@code await-unlock=true}. */
     AWAITED("Concord client, `await-unlock=true`"),
-    /** Like {@link #CLIENT}, with {@code standing-locks=true}. */
-    STANDING("Concord client, `standing-locks=true`"),
     /** Like {@link #CLIENT}, with {@code on-unavailable=outbox} and {@code outbox-lease=true}. */
     LEASED("Concord client, outbox lease"),
     /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
@@ -59,7 +57,7 @@ public enum Column {
     public List<Integer> servers() {
         return switch (this) {
             case MEMBER -> List.of(2);
-            case CLIENT, AWAITED, STANDING, LEASED, WATCHING -> List.of(0, 1, 2);
+            case CLIENT, AWAITED, LEASED, WATCHING -> List.of(0, 1, 2);
             case NONE, SINGLE, EHCACHE, HAZELCAST, REDISSON -> List.of();
         };
     }

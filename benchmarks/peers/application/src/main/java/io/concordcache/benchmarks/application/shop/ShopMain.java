@@ -80,9 +80,6 @@ public final class ShopMain {
         if (column == Column.AWAITED) {
             configuration.setProperty("hibernate.cache.concord.await-unlock", "true");
         }
-        if (column == Column.STANDING) {
-            configuration.setProperty("hibernate.cache.concord.standing-locks", "true");
-        }
         if (column == Column.LEASED) {
             configuration.setProperty("hibernate.cache.concord.on-unavailable", "outbox");
             configuration.setProperty("hibernate.cache.concord.outbox-lease", "true");
