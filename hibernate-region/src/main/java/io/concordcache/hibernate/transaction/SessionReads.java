@@ -132,8 +132,10 @@ public final class SessionReads {
 
         public void setSpaces(Set<String> spaces) {
             this.spaces = spaces;
+            guards = null;
         }
 
+        /** Returns null until they are set for the current spaces and values. */
         public @Nullable Guards guards() {
             return guards;
         }
@@ -187,6 +189,7 @@ public final class SessionReads {
 
         public void setBoundValues(List<ParameterRecorder.Call> calls) {
             boundValues = calls;
+            guards = null;
         }
 
         public void setShape(@Nullable SelectShape shape) {
