@@ -294,6 +294,24 @@ class MissLogTest {
     }
 
     @Test
+    void explainsWhatIsCachedWithoutAHint() {
+        settings.put("hibernate.cache.concord.automatic", "true");
+        start(StoreRole.SINGLE_NODE);
+        Consumer<Session> query = session ->
+                session.createSelectionQuery("select id from Note", Long.class).list();
+        Consumer<Session> findMissing = session -> session.find(Ticket.class, ID + 1);
+
+        assertThat(linesOf(query)).singleElement().asString().endsWith("]: not-admitted");
+        warm(query);
+        assertThat(linesOf(query)).isEmpty();
+        warm(findMissing);
+        assertThat(linesOf(findMissing))
+                .satisfiesExactly(
+                        line -> assertThat(line).isEqualTo("Miss of " + TICKET + ": absent"),
+                        line -> assertThat(line).endsWith("]: the query cache answers that miss"));
+    }
+
+    @Test
     void explainsAHitThatIsVerified() {
         settings.put("hibernate.cache.concord.verify", "100%");
         start(StoreRole.SINGLE_NODE);
