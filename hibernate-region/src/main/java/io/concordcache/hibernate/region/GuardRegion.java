@@ -13,6 +13,7 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.hibernate.transaction.QueryOutcome;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -215,11 +216,16 @@ public final class GuardRegion extends BaseRegion {
             outcome.reject(
                     MissReason.OUTDATED,
                     describe(guard),
-                    MissLog.isOn() ? history.writerSince(guard.key(), outcome.resultTime()) : null);
+                    MissLog.isOn() ? writerSince(guard, outcome.resultTime()) : null);
         }
     }
 
-    private static String describe(Guard guard) {
+    @Nullable
+    TracedWrite writerSince(Guard guard, long loaded) {
+        return history.writerSince(guard.key(), loaded);
+    }
+
+    static String describe(Guard guard) {
         String change = switch (guard.change()) {
             case Guard.ANY -> "any column of " + guard.table();
             case Guard.ROWS -> "a row more or less in " + guard.table();

@@ -1,10 +1,14 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.sql.TextCache;
+import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.raft.core.value.Bytes;
+import io.concordcache.raft.core.value.Stamp;
+import io.concordcache.raft.store.metrics.MissReason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,37 @@ final class QueryLookups {
             }
         }
         return false;
+    }
+
+    /**
+     * Records which space or guard a query has not waited for.
+     *
+     * @param result the local result; null if the write need not be named
+     */
+    static void explainOmission(TimestampsRegionImpl timestamps, SessionReads.Query query, @Nullable Object result) {
+        long loaded = result == null ? Stamp.ZERO : QueryCacheInternals.timestamp(result);
+        for (String space : query.spaces()) {
+            Bytes key = KeyCodec.ofQuerySpace(space);
+            if (isRemote(timestamps, key)) {
+                reject(
+                        query,
+                        TimestampsRegionImpl.describe(space),
+                        result == null ? null : timestamps.writerSince(key, loaded));
+                return;
+            }
+        }
+        GuardRegion guards = timestamps.guards();
+        for (Guard guard : guards.guardsOf(query)) {
+            if (isRemote(guards, guard.key())) {
+                reject(query, GuardRegion.describe(guard), result == null ? null : guards.writerSince(guard, loaded));
+                return;
+            }
+        }
+        query.outcome().reject(MissReason.NOT_AWAITED, null, null);
+    }
+
+    private static void reject(SessionReads.Query query, String detail, @Nullable TracedWrite write) {
+        query.outcome().reject(MissReason.NOT_AWAITED, "probably outdated: " + detail, write);
     }
 
     /** A key that this node is storing is about to return. */

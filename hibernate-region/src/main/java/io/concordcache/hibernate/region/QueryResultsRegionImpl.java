@@ -10,6 +10,7 @@ import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -156,8 +157,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         RemoteLookups checks = isLocal ? remote.ofChecks(this, name, timestamps, query) : null;
         if (checks != null && !checks.isWorthWaiting()) {
             checks.recordOmission();
+            QueryLookups.explainOmission(timestamps, query, MissLog.isOn() ? reader().peek(name, tag.get()) : null);
             timestamps.prefetch(query);
-            results.miss(query, MissReason.OUTDATED);
+            results.rejected(query);
             return null;
         }
         if (!isLocal) {

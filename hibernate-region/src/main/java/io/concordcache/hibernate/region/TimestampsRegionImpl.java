@@ -198,14 +198,22 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     private void onOutdated(TransactionSync transaction, Object space) {
         if (transaction.reads().query() instanceof SessionReads.Query query) {
             TracedWrite write = MissLog.isOn() && !KeyedLoads.EVICTIONS.equals(space)
-                    ? lookups.writerSince(
-                            KeyCodec.ofQuerySpace(space), query.outcome().resultTime())
+                    ? writerSince(KeyCodec.ofQuerySpace(space), query.outcome().resultTime())
                     : null;
             query.outcome().reject(MissReason.OUTDATED, describe(space), write);
         }
     }
 
-    private static String describe(Object space) {
+    @Nullable
+    TracedWrite writerSince(Bytes space, long loaded) {
+        TracedWrite write = lookups.writerSince(space, loaded);
+        return (write == null || !write.isOwn())
+                        && store().standing().lockSince(space, loaded) instanceof TracedWrite own
+                ? own
+                : write;
+    }
+
+    static String describe(Object space) {
         return KeyedLoads.EVICTIONS.equals(space) ? "an eviction of entities" : "table " + space;
     }
 

@@ -109,6 +109,11 @@ public final class StandingLocks implements ExitHook.Task {
         return () -> endAll(ends);
     }
 
+    /** Returns this node's last standing lock on a space, if that may have outdated a result with this timestamp. */
+    public @Nullable TracedWrite lockSince(Bytes key, long loaded) {
+        return spaces.get(key) instanceof Space space && space.traced.endsAfter(loaded) ? space.traced : null;
+    }
+
     private static boolean endAll(List<BooleanSupplier> ends) {
         boolean wereHeld = true;
         for (BooleanSupplier end : ends) {
@@ -136,6 +141,7 @@ public final class StandingLocks implements ExitHook.Task {
         private final Bytes key;
         private final StandingLock lock = new StandingLock(locks.timeoutMillis(), counters.lockIds);
         private final AtomicBoolean isScheduled = new AtomicBoolean();
+        private volatile TracedWrite traced = TracedWrite.endedAt(Stamp.ZERO);
 
         /** What the last request has locked. A closing factory can no longer ask its regions. Guarded by this. */
         private List<Slot> slots = List.of();
@@ -206,6 +212,7 @@ public final class StandingLocks implements ExitHook.Task {
 
         private void send(Step.Lock request) {
             slots = List.of(owner.region.slot(key));
+            traced = TracedWrite.endedAt(TracedWrite.IN_PROGRESS);
             var _ = store.submit(new SoftLockCommand.SoftLock(request.id(), request.ttlMillis(), slots, List.of()))
                     .whenComplete(
                             (outcomes, failure) -> lock.onResponse(request, failure == null ? outcomes.get(0) : null));
@@ -215,6 +222,8 @@ public final class StandingLocks implements ExitHook.Task {
             Set<RoleHandle> repaired = unlock.wasClaimed() ? Set.of(RoleHandle.ofRegion(owner.region)) : Set.of();
             UnlockScope scope = new UnlockScope(Set.copyOf(slots), Set.of(), Set.of());
             locks.unlock(new LockClient.Unlock(unlock.id(), List.of(), Map.of(), slots, repaired, () -> scope));
+            TracedWrite ended = traced;
+            locks.afterUnlocks(() -> ended.end().set(counters.timestamp.getAsLong()));
             if (unlock.mayBeOvertaken()) {
                 locks.abandon(unlock.id()); // only the unlock of an absent lock ends its id
             }

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.roundtrip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.region.BaseRegion;
@@ -375,8 +376,10 @@ class RoundTripsTest {
                 eventually(() -> assertThat(cost(client, read).statements).isZero());
                 write.run();
             }
+            CacheReport.reset(client);
             Cost outdated = cost(client, read);
             assertThat(List.of(outdated.statements, outdated.waits)).containsExactly(1L, 0L);
+            assertThat(CacheReport.of(client).toString()).contains("cause: not-awaited (probably outdated: ");
         });
         eventually(() -> assertThat(cost(client, read).statements).isZero());
     }
