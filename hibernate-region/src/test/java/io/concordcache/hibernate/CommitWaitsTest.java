@@ -16,7 +16,9 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.memory.NearBounds;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
@@ -117,11 +119,19 @@ class CommitWaitsTest {
     private long lastInserted = 20;
 
     private final class RecordingStore extends ForwardingStore {
+        private final CacheStore target;
         private final boolean isClustered;
 
         RecordingStore(CacheStore store) {
             super(store);
+            target = store;
             isClustered = store == local || store.isClustered();
+        }
+
+        /** Keeps the store's near cache and its read leases. */
+        @Override
+        public EntryReader reader(long cacheId, NearBounds near) {
+            return target.reader(cacheId, near);
         }
 
         @Override
