@@ -230,8 +230,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && !isBypassedMapping()
                 && context().database().inputs() instanceof InputAnalysis inputs
                 && inputs.of(role).unknown() == null
+                && !readsExcludedTable(inputs)
                 && context().database().visibility().isShared(role)
                 && !context().rewrites().cover(role);
+    }
+
+    private boolean readsExcludedTable(InputAnalysis inputs) {
+        return context().automatic().excludes(role, inputs.indirectTablesOf(role));
     }
 
     /** Returns why the role stores no values. */
@@ -239,6 +244,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         InputAnalysis inputs = context().database().inputs();
         if (!tag.isAvailable() || inputs == null) {
             return tag.missReason();
+        }
+        if (readsExcludedTable(inputs)) {
+            return MissReason.BYPASSED_EXCLUDED_TABLE;
         }
         String unknown = inputs.of(role).unknown();
         if (unknown != null && inputs.of(role).lacksNames()) {

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.InputReader;
 import io.concordcache.hibernate.mapping.Role;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ public final class InputAnalysis {
     private final SqlSyntax syntax;
     private final ViewGraph views;
     private final Map<Role, Inputs> roles = new HashMap<>();
+    private final Map<Role, Set<String>> indirectTables;
     private final TextCache<Inputs> queries = new TextCache<>(_ -> 2);
 
     InputAnalysis(CacheMapping mapping, DatabaseSchema schema, SessionFactoryImplementor factory) {
@@ -73,6 +76,12 @@ public final class InputAnalysis {
             roles.put(role, new Inputs(walk.unknown(), walk.lacksNames(), names, List.of()));
         });
         views = new ViewGraph(mapping, schema.views(), hidden);
+        DependencyGraph graph = views.graph();
+        indirectTables = graph.tables().stream()
+                .flatMap(table -> graph.dependenciesOn(table).stream())
+                .filter(each -> each.use() == Dependency.Use.VIEW)
+                .collect(Collectors.groupingBy(
+                        Dependency::role, Collectors.mapping(Dependency::table, Collectors.toSet())));
     }
 
     /** Returns a new set of the tables that the fragments of a role read although the mapping does not show it. */
@@ -95,6 +104,11 @@ public final class InputAnalysis {
     /** The role must be cached. */
     public Inputs of(Role role) {
         return Objects.requireNonNull(roles.get(role));
+    }
+
+    /** Returns the normalized names of the tables that a role reads through views and functions. */
+    public Set<String> indirectTablesOf(Role role) {
+        return indirectTables.getOrDefault(role, Set.of());
     }
 
     /** Returns the query spaces whose changes outdate a query's result. */

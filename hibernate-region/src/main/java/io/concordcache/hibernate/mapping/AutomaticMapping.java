@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.reflect.CacheAnnotations;
 import jakarta.persistence.SharedCacheMode;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,10 +24,11 @@ import org.hibernate.mapping.Value;
  *
  * @param roles those that are cached although the mapping does not ask for it
  * @param queryTables the normalized names of the tables that a query without a hint may read from the cache
+ * @param excludedTables the normalized names of the tables that these roles must not read
  */
-public record AutomaticMapping(Set<Role> roles, Set<String> queryTables) {
+public record AutomaticMapping(Set<Role> roles, Set<String> queryTables, Set<String> excludedTables) {
     /** Adds nothing. */
-    public static final AutomaticMapping NONE = new AutomaticMapping(Set.of(), Set.of());
+    public static final AutomaticMapping NONE = new AutomaticMapping(Set.of(), Set.of(), Set.of());
 
     private static final String READ_WRITE = AccessType.READ_WRITE.getExternalName();
 
@@ -75,13 +77,20 @@ public record AutomaticMapping(Set<Role> roles, Set<String> queryTables) {
         Bindings.roots(metadata).forEach(root -> markEntity(metadata, root, roles));
         metadata.getCollectionBindings().forEach(each -> markCollection(metadata, each, roles));
 
+        Set<String> excludedForRoles = Set.copyOf(excluded);
         excluded.addAll(tablesWithLobs(metadata));
         return new AutomaticMapping(
                 Set.copyOf(roles),
                 metadata.collectTableMappings().stream()
                         .map(Bindings::name)
                         .filter(table -> !excluded.contains(table) && !limitations.isBypassedSpace(table))
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .collect(Collectors.toUnmodifiableSet()),
+                excludedForRoles);
+    }
+
+    /** Returns whether a role would have been left out if the mapping had shown that it reads these tables. */
+    public boolean excludes(Role role, Set<String> tables) {
+        return !tables.isEmpty() && roles.contains(role) && !Collections.disjoint(tables, excludedTables);
     }
 
     private static Stream<String> tablesOf(PersistentClass entity) {

@@ -95,7 +95,7 @@ public enum MissReason {
     /** Hibernate would mishandle a hit. The causes have no remedy in common, and some cost no SQL. */
     BYPASSED_UNSAFE_HIT,
     BYPASSED_EXCLUDED_TABLE(
-            "The queries read a table that is excluded from the query cache. Do not mark them cacheable."),
+            "The SQL reads a table that is excluded from caching. Do not mark queries on it cacheable."),
 
     // The following are counted only for a select, and never for a role.
     UNCACHED_QUERY(
