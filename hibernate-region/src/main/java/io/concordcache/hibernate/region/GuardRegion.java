@@ -228,7 +228,7 @@ public final class GuardRegion extends BaseRegion {
     static String describe(Guard guard) {
         String change = switch (guard.change()) {
             case Guard.ANY -> "any column of " + guard.table();
-            case Guard.ROWS -> "a row more or less in " + guard.table();
+            case Guard.ROWS -> "a row that was added to or removed from " + guard.table();
             default -> guard.table() + "." + guard.change();
         };
         return guard.column() == null
