@@ -15,6 +15,7 @@ import io.concordcache.hibernate.region.GuardRegion;
 import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.region.UnverifiedReason;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -129,8 +130,9 @@ public final class HitVerifier implements HitSampler {
         }
         SessionReads.Query running =
                 Objects.requireNonNull(TransactionSync.of(session).reads().query());
-        GuardRegion region =
-                Objects.requireNonNull(new Quarantine(context).timestamps()).guards();
+        GuardRegion region = ((TimestampsRegionImpl)
+                        session.getFactory().getCache().getTimestampsCache().getRegion())
+                .guards();
         List<Guard> guards = region.guardsOf(running);
         query.sample = take(
                 session,
