@@ -73,7 +73,9 @@ public final class GuardLayout {
                 keys.putIfAbsent(column, domain);
             }
         }
-        GuardLayout layout = new GuardLayout(table, keys, plain.version(), setByDatabase);
+        Set<String> alwaysChanged = new TreeSet<>(setByDatabase);
+        alwaysChanged.addAll(plain.aggregates());
+        GuardLayout layout = new GuardLayout(table, keys, plain.version(), Set.copyOf(alwaysChanged));
         return keys.containsKey(layout.id()) && (earlier == null || earlier.signature == layout.signature)
                 ? layout
                 : null;
@@ -126,7 +128,7 @@ public final class GuardLayout {
         return version;
     }
 
-    /** Returns the columns that count as changed by each update. */
+    /** Returns the columns that count as changed by each update, including those of aggregates, which a planned write does not name. */
     public Set<String> setByDatabase() {
         return setByDatabase;
     }

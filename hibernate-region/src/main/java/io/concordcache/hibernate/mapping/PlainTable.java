@@ -10,10 +10,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Component;
 import org.hibernate.mapping.ManyToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unique the columns that are unique, or part of the natural id
  * @param foreign the columns of its references
+ * @param aggregates the columns of its JSON, XML and struct embeddables, whose attributes name only their members
  * @param version null if it has none
  */
 public record PlainTable(
         SortedSet<String> unique,
         SortedSet<String> foreign,
+        SortedSet<String> aggregates,
         @Nullable String version) {
     static Map<String, PlainTable> allOf(Metadata metadata) {
         Map<String, PlainTable> all = new HashMap<>();
@@ -68,6 +72,18 @@ public record PlainTable(
                         .findFirst()
                         .orElse(null)
                 : null;
-        return new PlainTable(unique, foreign, version);
+        SortedSet<String> aggregates = new TreeSet<>();
+        root.getSubclassPropertyClosure().forEach(property -> addAggregates(property.getValue(), aggregates));
+        return new PlainTable(unique, foreign, aggregates, version);
+    }
+
+    private static void addAggregates(Value value, Set<String> to) {
+        if (value instanceof Component component) {
+            if (component.getAggregateColumn() instanceof Column column) {
+                to.add(Bindings.name(column));
+            } else {
+                component.getProperties().forEach(property -> addAggregates(property.getValue(), to));
+            }
+        }
     }
 }

@@ -126,7 +126,7 @@ public final class GuardLocker {
             // The database chooses the identifier. The table's guard tells meanwhile that the transaction has written
             // it.
             lock(Set.of(layout.ofTable(Guard.ANY)));
-            locks.rows().postpone(() -> lock(insertOf(write, entity.id()).guardsIn(layout)));
+            locks.rows().postpone(() -> lock(insertOf(write, chosenId(entity)).guardsIn(layout)));
             return true;
         }
         lock(change.guardsIn(layout));
@@ -134,6 +134,12 @@ public final class GuardLocker {
             lockOnConflict(change, snapshot.since(), isVersionChecked(write, entity, change));
         }
         return true;
+    }
+
+    /** Hibernate 8 may plan several inserts before it runs the first, and a primitive identifier is zero until its own has run. */
+    private static RowValues chosenId(EntityRow entity) {
+        RowValues id = entity.id();
+        return id.filter(column -> !(id.values().get(column) instanceof Number number && number.longValue() == 0));
     }
 
     private void lock(Set<Guard> guards) {
