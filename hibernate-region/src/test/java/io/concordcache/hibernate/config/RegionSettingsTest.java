@@ -101,7 +101,7 @@ class RegionSettingsTest {
         assertThat(of("await-unlock", off).awaitUnlock()).isFalse();
         assertThat(of("standing-locks", on).standingLocks()).isTrue();
         assertThat(of("standing-locks", off).standingLocks()).isFalse();
-        assertThat(of("verify", on).standingLocks()).as("by default").isTrue();
+        assertThat(of("verify", off).standingLocks()).as("by default").isTrue();
         assertThat(of("verify", off).verify().isEnabled()).isFalse();
         assertThat(of("read-timeout", off).readTimeout()).isNull();
     }
