@@ -11,6 +11,7 @@ import io.concordcache.hibernate.WithoutReadTimeout;
 import io.concordcache.hibernate.automatic.Library.Author;
 import io.concordcache.hibernate.automatic.Library.Book;
 import io.concordcache.hibernate.automatic.Library.Genre;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.Tuple;
 import java.sql.Timestamp;
@@ -28,6 +29,7 @@ import org.hibernate.ScrollableResults;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.query.Query;
+import org.hibernate.query.SelectionQuery;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +40,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @WithoutReadTimeout
 @ExtendWith(QuietHibernate.class)
 class AutomaticAnswersTest {
+    private static final String TITLES = "select b.id as id, b.title as title from Book b order by b.id";
+
     private record Read(String name, Function<Session, Object> work) {
         String answer(SessionFactory factory) {
             try (Session session = factory.openSession()) {
@@ -55,12 +59,17 @@ class AutomaticAnswersTest {
 
     record Line(long id, String title) {}
 
-    private static Query<Book> books(Session session) {
-        return session.createQuery("from Book order by id", Book.class);
+    private static SelectionQuery<Book> books(Session session) {
+        return session.createSelectionQuery("from Book order by id", Book.class);
     }
 
-    private static Query<Object[]> titles(Session session) {
-        return session.createQuery("select b.id as id, b.title as title from Book b order by b.id", Object[].class);
+    private static SelectionQuery<Object[]> titles(Session session) {
+        return session.createSelectionQuery(TITLES, Object[].class);
+    }
+
+    /** Only this way to transformers links with all versions of Hibernate. */
+    private static Query<Object[]> transformable(EntityManager session) {
+        return (Query<Object[]>) session.createQuery(TITLES, Object[].class);
     }
 
     private static final List<Read> CACHED = List.of(
@@ -91,42 +100,45 @@ class AutomaticAnswersTest {
                     session -> Arrays.deepToString(titles(session).list().toArray())),
             new Read(
                     "tuple transformer",
-                    session -> titles(session)
+                    session -> transformable(session)
                             .setTupleTransformer((row, aliases) -> aliases[1] + "=" + row[1])
-                            .list()),
+                            .getResultList()),
             new Read(
                     "list transformer",
-                    session -> books(session)
+                    session -> Arrays.deepToString(transformable(session)
                             .setResultListTransformer(List::reversed)
-                            .list()),
+                            .getResultList()
+                            .toArray())),
             new Read(
                     "tuples",
-                    session -> session.createQuery(
+                    session -> session.createSelectionQuery(
                                     "select b.id as id, b.title as title from Book b order by b.id", Tuple.class)
                             .list()
                             .getFirst()
                             .get("title")),
             new Read(
                     "records",
-                    session -> session.createQuery("select b.id, b.title from Book b order by b.id", Line.class)
+                    session -> session.createSelectionQuery(
+                                    "select b.id, b.title from Book b order by b.id", Line.class)
                             .list()),
             new Read(
                     "duplicate values",
-                    session -> session.createQuery("select b.author.name from Book b order by b.id", String.class)
+                    session -> session.createSelectionQuery(
+                                    "select b.author.name from Book b order by b.id", String.class)
                             .list()),
             new Read(
                     "duplicate entities",
-                    session -> session.createQuery("select a from Author a join a.books b order by b.id", Author.class)
+                    session -> session.createSelectionQuery(
+                                    "select a from Author a join a.books b order by b.id", Author.class)
                             .list()),
             new Read(
                     "fetch join",
-                    session ->
-                            session
-                                    .createQuery("from Author a join fetch a.books order by a.id", Author.class)
-                                    .list()
-                                    .stream()
-                                    .map(author -> author + "" + author.books)
-                                    .toList()),
+                    session -> session
+                            .createSelectionQuery("from Author a join fetch a.books order by a.id", Author.class)
+                            .list()
+                            .stream()
+                            .map(author -> author + "" + author.books)
+                            .toList()),
             new Read("fetch graph", session -> {
                 var graph = session.createEntityGraph(Book.class);
                 graph.addAttributeNodes("author");
@@ -137,7 +149,7 @@ class AutomaticAnswersTest {
                 return Hibernate.isInitialized(book.author) + " " + book.author;
             }),
             new Read("result that another session had already", session -> {
-                Query<Book> query = session.createQuery(
+                SelectionQuery<Book> query = session.createSelectionQuery(
                         "from Book b join fetch b.author a join fetch a.prizes where b.id = 11", Book.class);
                 query.list();
                 return new TreeSet<>(query.list().getFirst().author.prizes);
@@ -146,7 +158,7 @@ class AutomaticAnswersTest {
                     "no graph",
                     session -> Hibernate.isInitialized(books(session).list().getFirst().author)),
             new Read("edited result", session -> {
-                List<Object[]> rows = session.createQuery(
+                List<Object[]> rows = session.createSelectionQuery(
                                 "select cover, published from Book order by id", Object[].class)
                         .list();
                 String answer = Arrays.deepToString(rows.toArray());
@@ -157,18 +169,18 @@ class AutomaticAnswersTest {
             }),
             new Read(
                     "converted argument",
-                    session -> session.createQuery("from Book where genre = :genre order by id", Book.class)
+                    session -> session.createSelectionQuery("from Book where genre = :genre order by id", Book.class)
                             .setParameter("genre", new Genre("novel"))
                             .list()),
             new Read("criteria", session -> {
                 var builder = session.getCriteriaBuilder();
                 var query = builder.createQuery(Book.class);
                 query.where(query.from(Book.class).get("title").in("book11", "none"));
-                return session.createQuery(query).list();
+                return session.createSelectionQuery(query).list();
             }),
             new Read(
                     "no result",
-                    session -> session.createQuery("from Book where id < 0", Book.class)
+                    session -> session.createSelectionQuery("from Book where id < 0", Book.class)
                             .getSingleResult()),
             new Read("several results", session -> books(session).getSingleResult()));
 
@@ -212,12 +224,13 @@ class AutomaticAnswersTest {
                             .list()),
             new Read(
                     "clock",
-                    session -> session.createQuery(
+                    session -> session.createSelectionQuery(
                                     "from Book where published < current_timestamp order by id", Book.class)
                             .list()),
             new Read(
                     "no table",
-                    session -> session.createQuery("select 1", Integer.class).list()),
+                    session -> session.createSelectionQuery("select 1", Integer.class)
+                            .list()),
             new Read("merge", session -> {
                 Author author = session.find(Author.class, 2L);
                 session.clear();
@@ -229,7 +242,7 @@ class AutomaticAnswersTest {
             }),
             new Read(
                     "failure",
-                    session -> session.createQuery("select 1 / (id - 13) from Book order by id", Long.class)
+                    session -> session.createSelectionQuery("select 1 / (id - 13) from Book order by id", Long.class)
                             .list()));
 
     private static void compare(SessionFactory cached, SessionFactory plain) {

@@ -63,7 +63,7 @@ class AutomaticMemoryTest {
 
         private static void read(SessionFactory factory, int entity) {
             factory.inTransaction(session -> assertThat(
-                            session.createQuery("from E" + entity + " where id > -" + entity, Object.class)
+                            session.createSelectionQuery("from E" + entity + " where id > -" + entity, Object.class)
                                     .list())
                     .hasSize(ROWS));
         }

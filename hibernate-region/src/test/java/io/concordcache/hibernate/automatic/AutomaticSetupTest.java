@@ -150,7 +150,8 @@ class AutomaticSetupTest {
 
     private static boolean isCached(SessionFactory factory, String query) {
         return isCached(
-                factory, session -> session.createQuery(query, Object.class).list());
+                factory,
+                session -> session.createSelectionQuery(query, Object.class).list());
     }
 
     @Test
@@ -180,7 +181,7 @@ class AutomaticSetupTest {
             assertThat(isCached(factory, "from Author a join fetch a.books")).isFalse();
             assertThat(isCached(
                             factory,
-                            session -> session.createQuery("select id from Book", Long.class)
+                            session -> session.createSelectionQuery("select id from Book", Long.class)
                                     .setCacheable(true)
                                     .list()))
                     .isTrue();
@@ -197,8 +198,9 @@ class AutomaticSetupTest {
                 }
             });
             factory.getCache().evictAllRegions();
-            Runnable query = () -> factory.inSession(session ->
-                    session.createQuery("from Book order by id", Book.class).list());
+            Runnable query =
+                    () -> factory.inSession(session -> session.createSelectionQuery("from Book order by id", Book.class)
+                            .list());
             query.run();
             assertThat(factory.getCache().contains(Book.class, 11L)).isTrue();
             assertThat(factory.getCache().contains(Book.class, 2_000L)).isFalse();
@@ -223,12 +225,12 @@ class AutomaticSetupTest {
             assertThat(cachedRoles(factory))
                     .containsExactly("Author", "Author.books", "Author.prizes", "Book", "Country");
             assertThat(factory.getStatistics().getSecondLevelCacheRegionNames()).contains("countries");
-            assertThat(List.of("from Balance", "from Quote", "from Stock", "select c.alerts from Country c"))
+            assertThat(List.of("from Balance", "from Quote", "from Stock", "select a from Country c join c.alerts a"))
                     .noneMatch(query -> isCached(factory, query));
             assertThat(isCached(factory, "from Country")).isTrue();
             assertThat(isCached(
                             factory,
-                            session -> session.createQuery("from Balance", Balance.class)
+                            session -> session.createSelectionQuery("from Balance", Balance.class)
                                     .setCacheable(true)
                                     .list()))
                     .isTrue();
@@ -273,8 +275,9 @@ class AutomaticSetupTest {
             assertThat(cachedRoles(factory)).contains("Book").doesNotContain("Scan", "Series", "Series.points");
             assertThat(List.of("from Scan", "from Dangling")).noneMatch(query -> isCached(factory, query));
             for (int run = 0; run < 4; run++) {
-                factory.inSession(session -> assertThat(
-                                session.createQuery("from Series", Series.class).getSingleResult().points)
+                factory.inSession(session -> assertThat(session.createSelectionQuery("from Series", Series.class)
+                                .getSingleResult()
+                                .points)
                         .containsExactly(1, 2));
             }
             assertThat(log.warnings()).isEmpty();
@@ -289,7 +292,7 @@ class AutomaticSetupTest {
 
             assertThat(isCached(
                             factory,
-                            session -> session.createQuery("from Book", Book.class)
+                            session -> session.createSelectionQuery("from Book", Book.class)
                                     .setCacheable(true)
                                     .list()))
                     .isFalse();
