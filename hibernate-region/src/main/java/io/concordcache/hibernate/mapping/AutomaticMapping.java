@@ -48,6 +48,7 @@ public record AutomaticMapping(Set<Role> roles, Set<String> queryTables, Set<Str
                         && built.getMetadataBuildingOptions().getSharedCacheMode() == SharedCacheMode.NONE)) {
             return NONE;
         }
+        CacheAnnotations.removeDefaultHints(metadata);
         Set<String> excluded = new HashSet<>(excludedTables);
         Bindings.roots(metadata)
                 .filter(root -> root.getSubclassClosure().stream().anyMatch(annotations::refusesCaching))

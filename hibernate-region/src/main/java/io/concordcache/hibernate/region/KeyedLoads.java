@@ -6,6 +6,7 @@ import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.LoaderContents;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.query.ResultContents;
+import io.concordcache.hibernate.database.InputAnalysis;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -63,10 +64,21 @@ public final class KeyedLoads {
 
     /** Returns whether a loader's select uses the query cache. A load by id does only after it has found no row, so that others pay for no lookup. */
     public boolean admits(ExecutionContext execution, JdbcOperationQuery select) {
-        if (selectsTarget(execution)) {
-            return isPlain(execution) && targetOf(select, execution.getSession()).isCacheable;
+        boolean isWanted = selectsTarget(execution)
+                ? isPlain(execution) && targetOf(select, execution.getSession()).isCacheable
+                : isOfCachedId(execution) && missing.contains(hashOf(execution, select)) && isPlain(execution);
+        return isWanted && !mayReadExcludedTable(select);
+    }
+
+    /** Automatic caching may have selected an entity whose view reads such a table. */
+    private boolean mayReadExcludedTable(JdbcOperationQuery select) {
+        Set<String> excluded = context.automatic().excludedTables();
+        if (excluded.isEmpty()) {
+            return false;
         }
-        return isOfCachedId(execution) && missing.contains(hashOf(execution, select)) && isPlain(execution);
+        InputAnalysis analysis = context.database().inputs();
+        return analysis == null
+                || analysis.spacesOf(select).stream().map(SqlNames::normalize).anyMatch(excluded::contains);
     }
 
     /** An enhanced instance loads a lazy one-to-one by its own id, and without an event. A stateless session would refuse the result. */

@@ -72,6 +72,11 @@ class AutomaticAnswersTest {
         return (Query<Object[]>) session.createQuery(TITLES, Object[].class);
     }
 
+    private static List<Book> named(EntityManager session, String name) {
+        return session.createNamedQuery(name, Book.class).getResultList();
+    }
+
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative to bySimpleNaturalId
     private static final List<Read> CACHED = List.of(
             new Read("entity", session -> session.find(Author.class, 1L)),
             new Read("entities of a collection", session -> session.find(Author.class, 1L).books),
@@ -80,6 +85,7 @@ class AutomaticAnswersTest {
                     "natural id",
                     session -> session.bySimpleNaturalId(Author.class).load("login1")),
             new Read("list", session -> books(session).list()),
+            new Read("named", session -> named(session, "unhinted")),
             new Read("count", session -> books(session).getResultCount()),
             new Read("first page", session -> books(session).setMaxResults(2).list()),
             new Read(
@@ -190,6 +196,7 @@ class AutomaticAnswersTest {
                     session -> books(session)
                             .setHint("org.hibernate.cacheable", false)
                             .list()),
+            new Read("named with hint", session -> named(session, "refused")),
             new Read(
                     "count with hint",
                     session -> books(session).setCacheable(false).getResultCount()),

@@ -4,12 +4,14 @@ import static io.concordcache.hibernate.Databases.selects;
 import static io.concordcache.hibernate.automatic.Library.SWITCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,15 @@ class AutomaticViewsTest {
         long id;
 
         String name;
+    }
+
+    @Entity(name = "Draft")
+    @Cacheable(false)
+    static class Draft {
+        @Id
+        long id;
+
+        String title;
     }
 
     @Test
@@ -63,6 +74,46 @@ class AutomaticViewsTest {
                 assertThat(titleIn(factory)).isEqualTo("renamed");
             }
         }
+    }
+
+    @Test
+    void aMissingRowOfAViewOfAnUncacheableEntityIsReadAgain() throws SQLException {
+        String url = Library.newDatabase();
+        Map<String, String> settings = Map.of(
+                SWITCH,
+                "true",
+                "hibernate.connection.url",
+                url,
+                "hibernate.hbm2ddl.auto",
+                "none",
+                "hibernate.cache.concord.verify",
+                "off");
+        Library.open(Map.of(SWITCH, "true", "hibernate.connection.url", url), Draft.class)
+                .close();
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement other = connection.createStatement()) {
+            other.execute("create view BookTitle as select id, title from Draft");
+            try (SessionFactory factory = Library.open(settings, BookTitle.class, Draft.class)) {
+                Runnable findAuthor = () -> factory.inTransaction(session -> session.find(Library.Author.class, 1L));
+                for (int run = 0; run < 4; run++) {
+                    findAuthor.run();
+                    factory.inTransaction(session ->
+                            assertThat(session.find(BookTitle.class, 11L)).isNull());
+                    assertThat(titlesIn(factory)).isEmpty();
+                }
+                assertThat(selects(factory, findAuthor)).isZero();
+
+                other.execute("insert into Draft (id, title) values (11, 'new')");
+                assertThat(titlesIn(factory)).containsExactly("new");
+                assertThat(titleIn(factory)).isEqualTo("new");
+            }
+        }
+    }
+
+    private static List<String> titlesIn(SessionFactory factory) {
+        return factory.fromTransaction(
+                session -> session.createSelectionQuery("select title from BookTitle", String.class)
+                        .list());
     }
 
     private static String titleIn(SessionFactory factory) {

@@ -8,8 +8,10 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.NamedQuery;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
+import jakarta.persistence.QueryHint;
 import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +27,7 @@ import org.hibernate.annotations.NaturalId;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
-/** A model that says nothing about caching. */
+/** A model that asks for no caching. */
 final class Library {
     static final String SWITCH = "hibernate.cache.concord.automatic";
 
@@ -86,6 +88,11 @@ final class Library {
     }
 
     @Entity(name = "Book")
+    @NamedQuery(name = "unhinted", query = "from Book b order by b.title")
+    @NamedQuery(
+            name = "refused",
+            query = "from Book b order by b.title",
+            hints = @QueryHint(name = "org.hibernate.cacheable", value = "false"))
     static class Book {
         @Id
         long id;

@@ -88,7 +88,7 @@ class RegionSettingsTest {
         assertThatThrownBy(() -> of("urri", "concord:local"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("unknown setting hibernate.cache.concord.urri")
-                .hasMessageContaining("known settings are uri, store");
+                .hasMessageContaining("known settings are automatic, uri, store");
         assertThatThrownBy(() -> of("store", "x"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("CacheStore");

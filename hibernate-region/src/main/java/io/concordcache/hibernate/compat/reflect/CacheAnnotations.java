@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.compat.reflect;
 
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.NamedQuery;
+import jakarta.persistence.QueryHint;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.util.List;
@@ -9,14 +11,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.query.NamedHqlQueryDefinition;
 import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.jpa.HibernateHints;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the entities and collections whose mapping refuses caching. Hibernate's boot model does not tell them from those that say nothing. */
+/** Finds the entities, collections and named queries whose mapping refuses caching. Hibernate's boot model does not tell them from those that say nothing. */
 public final class CacheAnnotations {
     private static final String MODELS = "org.hibernate.models.spi.";
     private static final String REFLECTION = "org.hibernate.annotations.common.reflection.";
@@ -61,6 +66,26 @@ public final class CacheAnnotations {
                                 .filter(method -> method.getName().equalsIgnoreCase("get" + attribute))))
                 .map(member -> member.getAnnotation(Cache.class))
                 .anyMatch(annotation -> annotation != null && annotation.usage() == CacheConcurrencyStrategy.NONE);
+    }
+
+    /** Removes the hint {@code false} that Hibernate gives to each of JPA's {@code @NamedQuery} without a hint. Must precede their compilation. */
+    public static void removeDefaultHints(Metadata metadata) {
+        metadata.getEntityBindings().stream()
+                .flatMap(entity -> hierarchyOf(entity.getMappedClass()))
+                .distinct()
+                .flatMap(type -> Stream.of(type.getDeclaredAnnotationsByType(NamedQuery.class)))
+                .filter(query ->
+                        Stream.of(query.hints()).map(QueryHint::name).noneMatch(HibernateHints.HINT_CACHEABLE::equals))
+                .forEach(query -> removeHint(metadata.getNamedHqlQueryMapping(query.name()), query.query()));
+    }
+
+    /** A definition with another text is from {@code orm.xml}, and may have its own hint. */
+    private static void removeHint(@Nullable NamedHqlQueryDefinition<?> definition, String text) {
+        if (definition != null && text.equals(definition.getHqlString())) {
+            Members.find(definition.getClass(), "cacheable")
+                    .filter(field -> Boolean.FALSE.equals(Members.get(field, definition)))
+                    .ifPresent(field -> Members.set(field, definition, null));
+        }
     }
 
     /** A dynamic map has no class. */
