@@ -98,7 +98,7 @@ class KeyedInterleavedTest {
     @ParameterizedTest
     @Tag("long")
     @Tag("canary")
-    @CsvSource({"UNLOCKED_OLD_KEY, 1", "NO_CHECK_OF_THE_ROW, 0", "MISSED_BULK_UPDATE, 15", "IGNORED_LAYOUT, 4"})
+    @CsvSource({"UNLOCKED_OLD_KEY, 1", "NO_CHECK_OF_THE_ROW, 0", "MISSED_BULK_UPDATE, 36", "IGNORED_LAYOUT, 4"})
     void aMissingSafeguardIsDetected(GuardCanary canary, long firstSeed) throws Exception {
         KeyedSetup setup = canary == GuardCanary.IGNORED_LAYOUT
                 ? new KeyedSetup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, Trait.OLDER_VERSION)

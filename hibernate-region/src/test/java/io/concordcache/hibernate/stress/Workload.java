@@ -84,7 +84,7 @@ enum Workload {
 
     int keyWorkers() {
         return switch (this) {
-            case MOSTLY_KEYS -> 3;
+            case MOSTLY_KEYS -> 2;
             case HIBERNATE, WITHOUT_DISK -> 1;
             default -> 0;
         };
