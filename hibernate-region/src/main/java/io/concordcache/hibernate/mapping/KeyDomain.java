@@ -105,6 +105,7 @@ public final class KeyDomain {
      *
      * @param value a literal, a parameter of JDBC, or what Hibernate binds
      */
+    @SuppressWarnings("EnumOrdinal") // what the column stores
     public @Nullable String token(Object value) {
         Object plain = value;
         if (value instanceof Enum<?> constant && constant.getDeclaringClass() == mapped) {

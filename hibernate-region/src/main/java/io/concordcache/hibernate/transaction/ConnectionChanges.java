@@ -17,7 +17,7 @@ public final class ConnectionChanges implements ChangeSink {
     /** Beyond this number, a further key stands for its role. */
     private static final int MAX_KEYS = 10_000;
 
-    /** Beyond this number, a further guard stands for its query spaces. */
+    /** Beyond this number, the query spaces of a table replace its guards. */
     private static final int MAX_GUARDS = 1_000;
 
     private final Set<LockTarget> keys = ConcurrentHashMap.newKeySet(2);
@@ -58,15 +58,19 @@ public final class ConnectionChanges implements ChangeSink {
     @Override
     public void addGuards(RoleHandle role, Collection<Bytes> guards, RoleHandle timestamps) {
         this.timestamps = timestamps;
+        List<Bytes> spaces = role.guardedSpaces();
+        if (spaces.stream().allMatch(space -> keys.contains(new LockTarget(timestamps, space)))) {
+            return;
+        }
         for (Bytes guard : guards) {
             if (keys.contains(new LockTarget(role, guard))) {
                 continue;
             }
-            if (guardCount.get() >= MAX_GUARDS || keys.size() >= MAX_KEYS) {
-                role.guardedSpaces().forEach(space -> addKey(timestamps, space));
+            if (guardCount.incrementAndGet() > MAX_GUARDS || keys.size() >= MAX_KEYS) {
+                spaces.forEach(space -> addKey(timestamps, space));
+                keys.removeIf(each -> each.role().equals(role));
                 return;
             }
-            guardCount.incrementAndGet();
             addKey(role, guard);
         }
     }

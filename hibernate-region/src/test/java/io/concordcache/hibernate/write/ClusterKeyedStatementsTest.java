@@ -8,7 +8,7 @@ import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** A member writes, and a client reads. */
+/** A client writes, and a member reads. */
 @Tag("slow")
 class ClusterKeyedStatementsTest extends KeyedStatementsContract {
     private LocalCluster cluster;
@@ -18,7 +18,7 @@ class ClusterKeyedStatementsTest extends KeyedStatementsContract {
     List<CacheStore> start() throws Exception {
         cluster = LocalCluster.start(1);
         client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
-        List<CacheStore> stores = List.of(cluster.store(cluster.leader()), client);
+        List<CacheStore> stores = List.of(client, cluster.store(cluster.leader()));
         eventually()
                 .until(() ->
                         stores.stream().allMatch(store -> store.shardState().level() == FeatureLevel.LATEST));

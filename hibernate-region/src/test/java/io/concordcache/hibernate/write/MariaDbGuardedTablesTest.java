@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("system")
+@Tag("long")
 class MariaDbGuardedTablesTest extends GuardedTablesContract {
     private DatabaseServer server;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("system")
+@Tag("long")
 class PostgresqlGuardedTablesTest extends GuardedTablesContract {
     @Override
     String createDatabase() throws IOException {

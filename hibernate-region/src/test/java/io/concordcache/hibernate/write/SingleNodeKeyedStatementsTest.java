@@ -5,7 +5,7 @@ import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class SingleNodeKeyedStatementsTest extends KeyedStatementsContract {
     private Deployment deployment;
 
