@@ -143,7 +143,9 @@ public final class GuardRegion extends BaseRegion {
                 .toList();
     }
 
-    private @Nullable List<Guard> guardsOfRows(SessionReads.Query query, Object result) {
+    /** Returns null if the result has no second set of guards. */
+    @Nullable
+    List<Guard> guardsOfRows(SessionReads.Query query, Object result) {
         return Objects.requireNonNull(layouts()).ofRows(query.statement().getSqlString()) instanceof RowScopes scopes
                 ? scopes.guardsOf(query.spaces(), query.boundValues(), QueryCacheInternals.onlyRows(result))
                 : null;

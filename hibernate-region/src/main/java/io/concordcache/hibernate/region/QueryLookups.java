@@ -30,29 +30,35 @@ final class QueryLookups {
      * They hit if the result is still current.
      *
      * @param name the key of the result, which is local
-     * @return null if this read needs no such lookup
+     * @return null if this read needs no such lookup, or the guards of its rows may show that the write has spared it
      */
     @Nullable
     RemoteLookups ofChecks(BaseRegion results, Bytes name, TimestampsRegionImpl timestamps, SessionReads.Query query) {
-        return !results.reader().isMember()
-                        && needsRoundTrip(timestamps, query)
-                        && results.reader().wasRead(name)
-                ? of(query).checks
-                : null;
+        GuardRegion guards = timestamps.guards();
+        if (results.reader().isMember()
+                || !timestamps.isUsable()
+                || !guards.isUsable()
+                || timestamps.store().isSlow()) {
+            return null;
+        }
+        boolean lacksSpace = lacksSpace(timestamps, query);
+        Object result =
+                lacksSpace || lacksGuard(guards, query) ? results.reader().peekIfRead(name) : null;
+        return result != null && (lacksSpace || guards.guardsOfRows(query, result) == null) ? of(query).checks : null;
     }
 
-    private static boolean needsRoundTrip(TimestampsRegionImpl timestamps, SessionReads.Query query) {
-        GuardRegion guards = timestamps.guards();
-        if (!timestamps.isUsable() || !guards.isUsable() || timestamps.store().isSlow()) {
-            return false;
-        }
-        for (Guard guard : guards.guardsOf(query)) {
-            if (isRemote(guards, guard.key())) {
+    private static boolean lacksSpace(TimestampsRegionImpl timestamps, SessionReads.Query query) {
+        for (String space : query.spaces()) {
+            if (isRemote(timestamps, KeyCodec.ofQuerySpace(space))) {
                 return true;
             }
         }
-        for (String space : query.spaces()) {
-            if (isRemote(timestamps, KeyCodec.ofQuerySpace(space))) {
+        return false;
+    }
+
+    private static boolean lacksGuard(GuardRegion guards, SessionReads.Query query) {
+        for (Guard guard : guards.guardsOf(query)) {
+            if (isRemote(guards, guard.key())) {
                 return true;
             }
         }

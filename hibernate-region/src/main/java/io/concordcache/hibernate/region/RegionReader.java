@@ -134,10 +134,13 @@ public final class RegionReader implements RemovalSource {
                 : null;
     }
 
-    /** Returns whether this node has read the key's local entry before. */
-    boolean wasRead(Bytes key) {
+    /** As {@link #peek}, but returns null unless this node has read the entry before. */
+    @Nullable
+    Object peekIfRead(Bytes key) {
         NearEntry known = near == null ? null : near.peek(key);
-        return known != null && peekEntry(key) instanceof Entry entry && known.isDecodedFrom(entry);
+        return known != null && peekEntry(key) instanceof Entry entry && known.isDecodedFrom(entry)
+                ? known.value()
+                : null;
     }
 
     boolean isMember() {

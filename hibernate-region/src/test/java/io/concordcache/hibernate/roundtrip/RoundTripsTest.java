@@ -324,6 +324,10 @@ class RoundTripsTest {
         }
     }
 
+    private static void readEach(SessionFactory factory, Lookup lookup, long from, long to) {
+        LongStream.range(from, to).forEach(id -> factory.inTransaction(session -> lookup.read.accept(session, id)));
+    }
+
     private Cost cost(SessionFactory factory, Lookup lookup, long id) {
         return cost(factory, () -> factory.inTransaction(session -> lookup.read.accept(session, id)));
     }
@@ -337,14 +341,14 @@ class RoundTripsTest {
                     SessionFactory cold = open(Map.of("store", own))) {
                 cold.getCache().evictAllRegions();
                 assertThat(cost(cold, lookup, 100).waits).isPositive();
-                LongStream.range(101, 150).forEach(id -> cost(cold, lookup, id));
+                readEach(cold, lookup, 101, 130);
 
                 assertThat(cost(cold, lookup, 150).waits).as("a miss").isZero();
                 assertThat(cost(cold, lookup, 150).statements)
                         .as("its own load")
                         .isEqualTo(whenWarm);
 
-                LongStream.range(151, 154).forEach(id -> cost(member, lookup, id));
+                cost(member, () -> readEach(member, lookup, 151, 154));
                 cost(cold, lookup, 151);
                 assertThat(cost(cold, lookup, 152).statements)
                         .as("the member's load")
@@ -373,7 +377,7 @@ class RoundTripsTest {
         });
         eventually(() -> {
             for (int i = 0; i < 20; i++) {
-                eventually(() -> assertThat(cost(client, read).statements).isZero());
+                eventually(() -> assertThat(Databases.selects(client, read)).isZero());
                 write.run();
             }
             CacheReport.reset(client);
@@ -388,7 +392,7 @@ class RoundTripsTest {
     void aClientAlwaysWaitsForAnEntryThatItHasSeen() {
         eventually(() -> {
             client.getCache().evictAllRegions();
-            LongStream.range(100, 150).forEach(id -> cost(client, Lookup.ENTITY, id));
+            cost(client, () -> readEach(client, Lookup.ENTITY, 100, 130));
             cost(member, () -> member.inTransaction(session -> session.find(Book.class, 100L).title += "s"));
             eventually(() ->
                     assertThat(member.getCache().contains(Book.class, 100L)).isTrue());
