@@ -39,7 +39,7 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
                 && entry.getLoadedState() != null
                 && !transaction.origin().has(LoadOrigin.Deviation.STATE, persister.getRootEntityName())
                 && (isHit || transaction.origin().trustsEntity(persister.getRootEntityName(), null))) {
-            RowSnapshot.take(entry, transaction.loadTimestamp());
+            RowSnapshot.take(entry, transaction.loadTimestamp(), transaction.mayReadOwnChanges());
         }
     }
 

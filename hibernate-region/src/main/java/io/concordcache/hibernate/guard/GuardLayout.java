@@ -25,17 +25,18 @@ public final class GuardLayout {
 
     private final MappedTable table;
     private final Map<String, KeyDomain> keys;
+    private final Set<String> references;
     private final @Nullable String version;
     private final Set<String> setByDatabase;
     private final long tableHash;
     private final long signature;
     private final Guard anyChange;
 
-    private GuardLayout(
-            MappedTable table, Map<String, KeyDomain> keys, @Nullable String version, Set<String> setByDatabase) {
+    private GuardLayout(MappedTable table, Map<String, KeyDomain> keys, PlainTable plain, Set<String> setByDatabase) {
         this.table = table;
         this.keys = Collections.unmodifiableMap(keys);
-        this.version = version;
+        references = plain.foreign();
+        version = plain.version();
         this.setByDatabase = setByDatabase;
         Map<String, String> domains = new TreeMap<>();
         keys.forEach((column, domain) -> domains.put(column, domain.name()));
@@ -75,7 +76,7 @@ public final class GuardLayout {
         }
         Set<String> alwaysChanged = new TreeSet<>(setByDatabase);
         alwaysChanged.addAll(plain.aggregates());
-        GuardLayout layout = new GuardLayout(table, keys, plain.version(), Set.copyOf(alwaysChanged));
+        GuardLayout layout = new GuardLayout(table, keys, plain, Set.copyOf(alwaysChanged));
         return keys.containsKey(layout.id()) && (earlier == null || earlier.signature == layout.signature)
                 ? layout
                 : null;
@@ -126,6 +127,11 @@ public final class GuardLayout {
     /** Returns the column of the version, which has no guards of its own, or null. */
     public @Nullable String version() {
         return version;
+    }
+
+    /** Returns whether the column holds the key of another entity. */
+    boolean isReference(String column) {
+        return references.contains(column);
     }
 
     /** Returns the columns that count as changed by each update, including those of aggregates, which a planned write does not name. */

@@ -37,9 +37,15 @@ public record RowChange(
 
     /** Returns the guards to lock, which include each that a changed result may need. */
     public Set<Guard> guardsIn(GuardLayout layout) {
-        return guardsIn(
-                layout,
-                changedColumns(layout, column -> isValue(after.values().get(column)) && before.agrees(after, column)));
+        return guardsIn(layout, changedColumns(layout, column -> keeps(layout, column)));
+    }
+
+    /** A session knows a reference by its target's key, which the column may spell differently. */
+    private boolean keeps(GuardLayout layout, String column) {
+        Object value = after.values().get(column);
+        return isValue(value)
+                && before.agrees(after, column)
+                && !(value instanceof String && layout.isReference(column));
     }
 
     /** The same if the old values are those of a condition. A row may match them with another spelling, so each assignment counts as a change. */

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
+import org.hibernate.mapping.Any;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.ManyToOne;
@@ -65,8 +66,9 @@ public record PlainTable(
         SortedSet<String> foreign = new TreeSet<>();
         root.getSubclassPropertyClosure().stream()
                 .map(Property::getValue)
-                .filter(ManyToOne.class::isInstance)
-                .forEach(reference -> foreign.addAll(Bindings.keyColumns(reference)));
+                .flatMap(Bindings::leaves)
+                .filter(value -> value instanceof ManyToOne || value instanceof Any)
+                .forEach(reference -> foreign.addAll(Bindings.columns(Stream.of(reference))));
         String version = root.isVersioned()
                 ? Bindings.columns(Stream.of(root.getVersion().getValue())).stream()
                         .findFirst()

@@ -105,7 +105,12 @@ final class ProfileAnalyzer {
                 String rule = "layout " + Long.toHexString(layout.signature());
                 for (Bytes space : timestamps.guards().spacesGuardedBy(table)) {
                     for (MutationType type : MutationType.values()) {
-                        add(new TableChange(table, type, null), Target.ofSpace(timestamps, space), rule);
+                        TableChange change = new TableChange(table, type, null);
+                        add(change, Target.ofSpace(timestamps, space), rule);
+                        if (!context.store().detectsConflicts()) {
+                            // Other writers cannot tell whether this one has moved their rows.
+                            add(change, Target.ofSpace(timestamps, space), "unlocked commits");
+                        }
                     }
                 }
             });

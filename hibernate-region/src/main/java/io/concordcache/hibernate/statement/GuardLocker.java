@@ -131,7 +131,8 @@ public final class GuardLocker {
         }
         lock(change.guardsIn(layout));
         if (change.type() != MutationType.INSERT && snapshotOf(entity) instanceof RowSnapshot snapshot) {
-            lockOnConflict(change, snapshot.since(), isVersionChecked(write, entity, change));
+            lockOnConflict(
+                    change, snapshot.since(), !snapshot.mayBeUncommitted() && isVersionChecked(write, entity, change));
         }
         return true;
     }

@@ -12,6 +12,7 @@ public final class RowSnapshot implements EntityEntryExtraState {
     private @Nullable EntityEntryExtraState next;
     private Object[] state = {};
     private long since;
+    private boolean mayBeUncommitted;
 
     private RowSnapshot() {}
 
@@ -19,7 +20,7 @@ public final class RowSnapshot implements EntityEntryExtraState {
         return entry == null ? null : entry.getExtraState(RowSnapshot.class);
     }
 
-    public static void take(EntityEntry entry, long transactionStart) {
+    public static void take(EntityEntry entry, long transactionStart, boolean mayBeUncommitted) {
         RowSnapshot snapshot = of(entry);
         if (snapshot == null) {
             snapshot = new RowSnapshot();
@@ -27,10 +28,16 @@ public final class RowSnapshot implements EntityEntryExtraState {
         }
         snapshot.state = entry.getLoadedState().clone();
         snapshot.since = transactionStart;
+        snapshot.mayBeUncommitted = mayBeUncommitted;
     }
 
     public Object[] state() {
         return state;
+    }
+
+    /** Returns whether the state may show a write of the transaction that has read it, which a savepoint may have undone since. */
+    public boolean mayBeUncommitted() {
+        return mayBeUncommitted;
     }
 
     /** Returns the timestamp before which all commits are reflected in the state. */

@@ -16,8 +16,11 @@ import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.Version;
+import java.sql.Connection;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -91,6 +94,27 @@ class QueryGuardsTest {
         String text;
     }
 
+    @Entity(name = "Country")
+    static class Country {
+        @Id
+        @Column(columnDefinition = "varchar_ignorecase(3)")
+        String code;
+    }
+
+    @Entity(name = "Office")
+    static class Office {
+        @Id
+        long id;
+
+        @Version
+        int version;
+
+        @ManyToOne
+        Country country;
+
+        int desks;
+    }
+
     @Nested
     class OnSingleNode extends Contract {
         OnSingleNode() {
@@ -128,7 +152,9 @@ class QueryGuardsTest {
                             "concord"),
                     Board.class,
                     Task.class,
-                    Note.class);
+                    Note.class,
+                    Country.class,
+                    Office.class);
             writer = nodes.get(0);
             reader = nodes.get(1);
         }
@@ -247,6 +273,70 @@ class QueryGuardsTest {
 
             assertThat(cached(TITLES_2)).hasSize(1);
             assertAnswers();
+        }
+
+        @Test
+        void aVersionThatASavepointHasUndoneProvesNothing() {
+            for (int i = 0; i < 3; i++) {
+                writer.inTransaction(session -> session.find(Task.class, 3L).views++);
+            }
+            writer.inSession(session -> {
+                session.beginTransaction();
+                Savepoint savepoint = session.doReturningWork(Connection::setSavepoint);
+                session.find(Task.class, 1L).views++;
+                session.flush();
+                session.clear();
+                Task task = session.find(Task.class, 1L);
+                session.doWork(connection -> connection.rollback(savepoint));
+                session.getTransaction().commit();
+                reader.inTransaction(other -> other.find(Task.class, 1L).board = other.getReference(Board.class, 2L));
+                awaitHits(ALL);
+
+                session.beginTransaction();
+                task.views++;
+                session.getTransaction().commit();
+            });
+
+            assertThat(cached(TITLES_2)).hasSize(1);
+        }
+
+        @Test
+        void anUpdateMayRespellAReference() {
+            String codes = "select o.country.code from Office o";
+            writer.inTransaction(session -> session.createNativeMutationQuery(
+                            "insert into Country (code) values ('abc'); insert into Office (id, version, country_code, desks) values (1, 0, 'ABC', 0)")
+                    .executeUpdate());
+            awaitHits(List.of(codes));
+
+            writer.inTransaction(
+                    session -> session.createSelectionQuery("from Office o join fetch o.country", Office.class)
+                            .getSingleResult()
+                            .desks++);
+
+            assertThat(cached(codes)).containsExactly("abc");
+        }
+
+        @Test
+        void noWriterUsesGuardsBesideAnInstanceThatMayCommitWithoutALock() {
+            Map<String, Object> settings = new HashMap<>(Map.of(
+                    "hibernate.cache.concord.store", deployment.store(1),
+                    "hibernate.cache.region.factory_class", "concord",
+                    "hibernate.cache.concord.on-unavailable", "degrade",
+                    "hibernate.cache.concord.time-to-live", "1h",
+                    "hibernate.hbm2ddl.auto", "none"));
+            List.of("hibernate.connection.url", "hibernate.cache.region_prefix")
+                    .forEach(key -> settings.put(key, reader.getProperties().get(key)));
+            try (SessionFactory _ =
+                    new Databases().open(settings, Board.class, Task.class, Note.class, Country.class, Office.class)) {
+                await().until(() -> !survivesAnotherTasksUpdate(TITLES_1));
+            }
+            await().until(() -> survivesAnotherTasksUpdate(TITLES_1));
+        }
+
+        private boolean survivesAnotherTasksUpdate(String query) {
+            awaitHits(List.of(query));
+            writer.inTransaction(session -> session.find(Task.class, 2L).views++);
+            return isHit(query);
         }
 
         private void assertOutdates(Consumer<Session> write, String... outdated) {
