@@ -75,12 +75,14 @@ class SessionRemediesTest extends RemedyFixture {
     @Follows(MissReason.OUTDATED)
     void doNotCacheQueriesOnABusyTable() {
         deploy(Product.class);
+        Runnable editAll = () -> factory.inTransaction(session ->
+                ids().forEach(id -> session.find(Product.class, id).amount = newAmount()));
         assertAdvised(QUERIES, () -> {
-            edit(Product.class);
+            editAll.run();
             query(BY_ID, true);
         });
         assertNothingLost(QUERIES, () -> {
-            edit(Product.class);
+            editAll.run();
             query(BY_ID, false);
         });
     }
