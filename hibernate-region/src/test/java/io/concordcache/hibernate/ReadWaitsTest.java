@@ -367,7 +367,9 @@ class ReadWaitsTest {
     void onlyOneThreadWritesForALockedSpace() throws SQLException {
         open(local());
         visits();
-        insertAndHoldUnlocks(1);
+        // A stateless session locks the space, and no guards.
+        commitAndHoldUnlocks(
+                1, () -> factory.inStatelessTransaction(session -> Stateless.insert(session, new Visit())));
         isHeld = LoadCommand.PutFromLoad.class::isInstance;
         assertThat(visits()).isOne();
         held.clear();
@@ -538,7 +540,8 @@ class ReadWaitsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyAReadOfAWrittenKeyWaitsForTheUnlock(boolean isOtherThread) throws SQLException {
-        open(local());
+        // Guards would make the commit check for conflicts, after which its thread waits at the start.
+        open(local(), Map.of("hibernate.cache.concord.query-excluded-tables", "VersionedItem"));
         commitAndHoldUnlocks(1, this::rename);
         User reader = isOtherThread ? second : first;
 

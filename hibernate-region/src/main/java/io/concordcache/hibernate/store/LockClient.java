@@ -178,8 +178,8 @@ public final class LockClient {
             this(id, written, versions, marks, roles, () -> UnlockScope.ofRoles(roles, marks));
         }
 
-        private boolean hasOnlySpaces() {
-            return roles.stream().allMatch(role -> role.region().isTimestamps());
+        private boolean concernsOnlyQueries() {
+            return roles.stream().allMatch(RoleHandle::isOfQueries);
         }
     }
 
@@ -209,13 +209,13 @@ public final class LockClient {
         }
         if (Boolean.TRUE.equals(settings.awaitUnlock()) || !store.isClustered()) {
             UnlockIndex.Wait wait =
-                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.AT_START;
+                    unlock.concernsOnlyQueries() ? UnlockIndex.Wait.AT_FIRST_QUERY : UnlockIndex.Wait.AT_START;
             pending.add(sent, wait, UnlockScope.EMPTY, List.of());
         } else {
             UnlockIndex.Wait wait = hadChecks ? UnlockIndex.Wait.AT_START : UnlockIndex.Wait.ON_USE;
             pending.add(
                     sent,
-                    unlock.hasOnlySpaces() ? UnlockIndex.Wait.AT_FIRST_QUERY : wait,
+                    unlock.concernsOnlyQueries() && !hadChecks ? UnlockIndex.Wait.AT_FIRST_QUERY : wait,
                     unlock.scope.get(),
                     unlock.written.stream().map(each -> each.fill.slot()).toList());
         }

@@ -20,6 +20,11 @@ public record RoleHandle(RegionHandle region, String name, Bytes prefix, boolean
         return new RoleHandle(region, region.getName(), Bytes.EMPTY, true);
     }
 
+    /** Returns whether its keys are query spaces or guards. */
+    public boolean isOfQueries() {
+        return region.isTimestamps() || !guardedSpaces().isEmpty();
+    }
+
     /** See {@link RegionHandle#spacesGuardedBy}. */
     public List<Bytes> guardedSpaces() {
         return region.spacesGuardedBy(name);

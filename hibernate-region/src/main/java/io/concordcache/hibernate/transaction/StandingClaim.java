@@ -38,12 +38,12 @@ final class StandingClaim {
      */
     private static Set<Bytes> coveringSpaces(LockRequest request) {
         if (!request.roleLocks().isEmpty()
-                || !request.checks().stream().map(ConflictCheck::role).allMatch(StandingClaim::isOfQueries)) {
+                || !request.checks().stream().map(ConflictCheck::role).allMatch(RoleHandle::isOfQueries)) {
             return Set.of();
         }
         Set<Bytes> all = new HashSet<>();
         for (LockTarget key : request.keys()) {
-            if (!isOfQueries(key.role())) {
+            if (!key.role().isOfQueries()) {
                 return Set.of();
             }
             all.addAll(
@@ -52,10 +52,6 @@ final class StandingClaim {
                             : key.role().guardedSpaces());
         }
         return all;
-    }
-
-    private static boolean isOfQueries(RoleHandle role) {
-        return role.region().isTimestamps() || !role.guardedSpaces().isEmpty();
     }
 
     /** Returns whether {@link #tryAcquire} would succeed now. */
