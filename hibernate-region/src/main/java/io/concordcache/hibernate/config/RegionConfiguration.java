@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.config;
 
+import io.concordcache.hibernate.compat.query.LoaderContents;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
@@ -24,6 +25,9 @@ import org.hibernate.cache.spi.RegionFactory;
 public record RegionConfiguration(DefinitionRequest request, long nearEntries, List<String> ignoredKeys) {
     /** The name of the region that holds the guards of query results. */
     public static final String GUARDS = "concord-guards";
+
+    /** The name of the query region for loads by key. Its entries expire with their entities, so it needs no TTL. */
+    public static final String LOADS = LoaderContents.REGION;
 
     private static final long GUARDS_PER_RESULT = 5;
     private static final long MIN_GUARDS = 50_000;
@@ -55,6 +59,7 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         if (hibernate.onUnavailable() == LockFailurePolicy.DEGRADE
                 && !isTimestamps
                 && !isGuards
+                && !name.equals(LOADS)
                 && definition.expiry().equals(ExpiryRule.ETERNAL)) {
             throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX
                     + "on-unavailable=degrade stale entries may remain until they expire; set " + RegionSettings.PREFIX

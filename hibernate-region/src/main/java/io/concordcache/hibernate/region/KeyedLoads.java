@@ -37,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  * one-to-one, and those by an id that has no row. Thread-safe.
  */
 public final class KeyedLoads {
-    /** The query region of their results. */
-    static final String REGION = LoaderContents.REGION;
-
-    /** A query space of all those results, which the application's eviction of any entity outdates. */
+    /** A query space of all their results, which the application's eviction of any entity outdates. */
     static final String EVICTIONS = "#evictions";
 
     private record Target(String rootName, boolean isCacheable) {}

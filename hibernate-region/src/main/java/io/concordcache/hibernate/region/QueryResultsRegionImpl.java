@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
+import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.InputAnalysis;
@@ -53,10 +54,16 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         super(context, name, RegionSettings.Kind.QUERY);
         this.isWorthServing = isWorthServing;
         sampler = context.sampler();
-        holdsLoads = name.equals(KeyedLoads.REGION);
+        holdsLoads = name.equals(RegionConfiguration.LOADS);
         tag = new ValueTag(context, CacheMapping::querySignature);
         lookups = counters().of(name);
         results = new ResultCounters(lookups, context.misses());
+    }
+
+    /** The application has not asked for the region of the loads by key, which only have no hits without it. */
+    @Override
+    boolean isOptional() {
+        return holdsLoads;
     }
 
     /** Returns null if the session may use the region. A query's key lacks the point in history at which its session reads. */

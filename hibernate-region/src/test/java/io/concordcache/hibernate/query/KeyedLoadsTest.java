@@ -2,6 +2,7 @@ package io.concordcache.hibernate.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.DatabaseServer;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.TenantId;
 import org.hibernate.graph.RootGraph;
 import org.hibernate.stat.Statistics;
@@ -175,6 +178,35 @@ class KeyedLoadsTest extends KeyedLoadsContract {
 
         @TenantId
         String tenant;
+    }
+
+    @Entity(name = "Memo")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = "memos")
+    static class Memo {
+        @Id
+        long id;
+
+        String text;
+    }
+
+    @Test
+    void settingsThatNameEachRegionNeedNotNameThatOfTheLoads() {
+        Map<String, Object> settings = ownRegions(Map.of("hibernate.cache.concord.on-unavailable", "degrade"));
+        for (String region : List.of("memos", "default-query-results-region")) {
+            String qualified = settings.get("hibernate.cache.region_prefix") + "." + region;
+            settings.put("hibernate.cache.concord." + qualified + ".time-to-live", "1m");
+        }
+        Databases database = new Databases();
+        database.open(settings, Memo.class).close();
+        settings.put("hibernate.cache.concord.missing-region", "fail");
+
+        try (SessionFactory cached = database.open(settings, Memo.class)) {
+            Runnable read = () -> cached.inSession(
+                    session -> assertThat(session.find(Memo.class, 1L)).isNull());
+            await().until(() -> Databases.selects(cached, read) == 0);
+            skippedMillis.addAndGet(61_000);
+            assertThat(Databases.selects(cached, read)).isOne();
+        }
     }
 
     @Test
