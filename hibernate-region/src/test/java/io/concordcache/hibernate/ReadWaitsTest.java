@@ -62,6 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ReadWaitsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String EXCLUDED = "hibernate.cache.concord.query-excluded-tables";
 
     @Entity(name = "Visit")
     static class Visit {
@@ -223,6 +224,9 @@ class ReadWaitsTest {
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", store);
         settings.putIfAbsent("hibernate.cache.concord.read-timeout", "1m");
+        // Guards would make an update check for conflicts, after which its thread waits at the start of any
+        // transaction.
+        settings.putIfAbsent(EXCLUDED, "VersionedItem");
         factory = closedLater(
                 database.open(settings, VersionedItem.class, Visit.class, Basket.class, Shelf.class, Tin.class));
         execute("merge into VersionedItem (id, version, name) key (id) values (1, 0, 'old'), (2, 0, 'other')");
@@ -540,8 +544,7 @@ class ReadWaitsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyAReadOfAWrittenKeyWaitsForTheUnlock(boolean isOtherThread) throws SQLException {
-        // Guards would make the commit check for conflicts, after which its thread waits at the start.
-        open(local(), Map.of("hibernate.cache.concord.query-excluded-tables", "VersionedItem"));
+        open(local());
         commitAndHoldUnlocks(1, this::rename);
         User reader = isOtherThread ? second : first;
 
@@ -591,7 +594,7 @@ class ReadWaitsTest {
 
     @Test
     void aQueryOnAChangedTableWaitsSoThatItsResultIsCached() throws SQLException {
-        open(local());
+        open(local(), Map.of(EXCLUDED, "Visit"));
         Runnable query = () -> factory.inTransaction(session -> assertThat(
                         session.createSelectionQuery("select name from VersionedItem where id = 1", String.class)
                                 .setCacheable(true)
