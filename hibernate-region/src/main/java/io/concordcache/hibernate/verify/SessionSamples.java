@@ -84,6 +84,11 @@ final class SessionSamples implements SessionReads.Samples {
         return ++lastNumber;
     }
 
+    /** Returns whether the next statement directly follows a sample of an entity, a collection or a natural id. */
+    boolean hasJustSampled() {
+        return lastNumber == lastSampleNumber;
+    }
+
     /** Returns what must run after the statement. */
     Runnable begin(JdbcOperationQuery statement, QueryOptions options) {
         Execution outer = running;

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.statement.Mutation;
 import io.concordcache.hibernate.compat.statement.StatementListener;
@@ -49,7 +50,10 @@ public final class StatementTracker implements StatementListener {
     @Override
     public boolean admitsWithoutHint(
             ExecutionContext execution, JdbcOperationQuery select, JdbcParameterBindings parameters) {
-        return next.admitsWithoutHint(execution, select, parameters);
+        // The load that replaces a sampled hit must read the database.
+        return !(SessionSamples.of(execution.getSession()).hasJustSampled()
+                        && GeneratedSelect.isLoader(select, execution))
+                && next.admitsWithoutHint(execution, select, parameters);
     }
 
     @Override

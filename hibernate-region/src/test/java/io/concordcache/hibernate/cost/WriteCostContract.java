@@ -47,6 +47,8 @@ abstract class WriteCostContract {
         app.write(session -> write.preparation.accept(session, write.id()));
         app.show(write.page);
         app.read(0, OWNERS);
+        // A write may outdate each missing row of its table, and so make it cost a select again.
+        app.factory().getCache().evictQueryRegion("concord-loads-by-key");
         int ofMissingRows = app.selectsOf(() -> app.read(0, OWNERS)).size();
         List<String> pages = new ArrayList<>();
 
