@@ -146,20 +146,7 @@ final class Phases {
         single(deployment, Scenario.INSERT, 0, new Request(Action.INSERT_PARTS, bundle));
     }
 
-    /** Lets the clients learn that lookups keep missing, as the first requests on a cold cache do. */
-    private void missRepeatedly() throws Exception {
-        for (Deployment deployment : deployments) {
-            for (int round = 0; deployment.column().hasClients() && round < 2 * size.repetitions(); round++) {
-                for (Action page : Traffic.READING_PAGES) {
-                    deployment.evictAll();
-                    send(deployment, Scenario.WARM_UP, 0, new Request(page, round));
-                }
-            }
-        }
-    }
-
     void cold() throws Exception {
-        missRepeatedly();
         for (int product = 0; product < size.repetitions(); product++) {
             for (Deployment deployment : deployments) {
                 for (Action page : Traffic.READING_PAGES) {
