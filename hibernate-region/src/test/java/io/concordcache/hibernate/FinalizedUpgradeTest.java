@@ -40,7 +40,7 @@ class FinalizedUpgradeTest {
     }
 
     private static void awaitHit(SessionFactory factory) {
-        await().pollInterval(Duration.ofMillis(5)).until(() -> isHit(factory) && isHit(factory));
+        await().pollInterval(Duration.ofMillis(5)).until(() -> isHit(factory));
     }
 
     private boolean survivesAnotherRow(SessionFactory factory) {

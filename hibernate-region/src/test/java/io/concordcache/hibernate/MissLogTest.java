@@ -264,6 +264,7 @@ class MissLogTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void hasOneLineForEachSelect() {
         start(StoreRole.SINGLE_NODE);
         app.getCache().evictAllRegions();

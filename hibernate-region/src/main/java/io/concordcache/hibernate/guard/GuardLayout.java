@@ -148,7 +148,7 @@ public final class GuardLayout {
         return change.equals(Guard.ANY) ? anyChange : guard(null, false, 0, change);
     }
 
-    /** @param token that of the key column's value; null for the wildcard */
+    /** Returns a guard of the rows whose key column has a value with this token. A null token stands for the wildcard. */
     public Guard ofKey(String column, @Nullable String token, String change) {
         return guard(
                 column, token == null, Guard.mix(column.hashCode(), token == null ? 0 : Guard.hash(token)), change);

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
@@ -28,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param version null if it has none
  */
 public record PlainTable(
-        SortedSet<String> unique,
-        SortedSet<String> foreign,
-        SortedSet<String> aggregates,
+        Set<String> unique,
+        Set<String> foreign,
+        Set<String> aggregates,
         @Nullable String version) {
     static Map<String, PlainTable> allOf(Metadata metadata) {
         Map<String, PlainTable> all = new HashMap<>();
@@ -58,12 +57,12 @@ public record PlainTable(
     }
 
     private static PlainTable of(RootClass root) {
-        SortedSet<String> unique = new TreeSet<>(Bindings.columns(Bindings.naturalId(root)));
+        Set<String> unique = new TreeSet<>(Bindings.columns(Bindings.naturalId(root)));
         root.getTable().getColumns().stream()
                 .filter(Column::isUnique)
                 .map(Bindings::name)
                 .forEach(unique::add);
-        SortedSet<String> foreign = new TreeSet<>();
+        Set<String> foreign = new TreeSet<>();
         root.getSubclassPropertyClosure().stream()
                 .map(Property::getValue)
                 .flatMap(Bindings::leaves)
@@ -74,7 +73,7 @@ public record PlainTable(
                         .findFirst()
                         .orElse(null)
                 : null;
-        SortedSet<String> aggregates = new TreeSet<>();
+        Set<String> aggregates = new TreeSet<>();
         root.getSubclassPropertyClosure().forEach(property -> addAggregates(property.getValue(), aggregates));
         return new PlainTable(unique, foreign, aggregates, version);
     }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.LockMode;
+import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.LoadEventListener;
@@ -212,7 +213,8 @@ public final class KeyedLoads {
         }
         long millis = results.limiter().ttlMillis();
         for (EntityPersister entity : LoaderContents.of(select, session).entities()) {
-            if (entity.hasCache() && entity.getCacheAccessStrategy().getRegion() instanceof BaseRegion region) {
+            if (entity.getCacheAccessStrategy() instanceof EntityDataAccess access
+                    && access.getRegion() instanceof BaseRegion region) {
                 if (!region.isOpen()) {
                     return null;
                 }

@@ -17,7 +17,11 @@ public final class QueryCounters {
     static final int MAX_QUERIES = 512;
     private static final int MAX_DETAILED_CAUSES = 16;
 
-    /** @param detail what the reason concerns, such as a table and a column; null if there is nothing to add */
+    /**
+     * Why a query has missed.
+     *
+     * @param detail what the reason concerns, such as a table and a column; null if there is nothing to add
+     */
     public record Cause(MissReason reason, @Nullable String detail) {
         public String describe() {
             return detail == null ? reason.label() : reason.label() + " (" + detail + ")";

@@ -34,6 +34,6 @@ public record SelectText(List<Source> sources, int width) {
      */
     public record Bound(List<Object> values, boolean isJoined) {}
 
-    /** @param index from 1 */
+    /** A JDBC parameter, whose index counts from 1. */
     public record Parameter(int index) {}
 }

@@ -52,9 +52,9 @@ public final class CacheAnnotations {
 
     private static boolean refusesCaching(Collection collection, @Nullable Class<?> owner, List<Property> properties) {
         return properties.stream()
-                .anyMatch(each -> each.getValue() instanceof Component component && !component.isDynamic()
+                .anyMatch(each -> (each.getValue() instanceof Component component && !component.isDynamic())
                         ? refusesCaching(collection, component.getComponentClass(), component.getProperties())
-                        : collection.equals(each.getValue()) && hasAccessTypeNone(owner, each.getName()));
+                        : (collection.equals(each.getValue()) && hasAccessTypeNone(owner, each.getName())));
     }
 
     private static boolean hasAccessTypeNone(@Nullable Class<?> owner, String attribute) {
