@@ -53,7 +53,7 @@ public enum MissReason {
     CLEARED_TOO_MANY_ROWS("Transactions that affect many rows clear all entries. Write fewer rows in each."),
     CLEARED_PLAIN_SQL(
             Threshold.DOMINANT,
-            "Changes to a table that sql-changes watches clear most entries before they are used. Do not cache this entity or collection."),
+            "Writes by plain SQL that name no key clear most entries before they are used. Do not cache this entity or collection."),
     CLEARED_EVICTION("The application evicts all entries. Evict by id, and only after changes by other programs."),
     /** The outage is over by then. */
     CLEARED_OUTAGE,
