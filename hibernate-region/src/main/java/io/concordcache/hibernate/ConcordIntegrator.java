@@ -11,6 +11,7 @@ import io.concordcache.hibernate.event.LoadedStateRecorder;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.hibernate.event.NestedRefreshListener;
 import io.concordcache.hibernate.event.PlannedWriteListener;
+import io.concordcache.hibernate.event.ReadLockListener;
 import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
@@ -76,6 +77,9 @@ public final class ConcordIntegrator implements Integrator {
         HitRepairListener repairs = new HitRepairListener();
         events.appendListeners(EventType.LOAD, repairs);
         events.prependListeners(EventType.POST_LOAD, repairs);
+        if (regions.cacheOf(sessionFactory).settings().automatic()) {
+            events.prependListeners(EventType.POST_LOAD, new ReadLockListener());
+        }
         events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
         RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
         events.prependListeners(EventType.POST_LOAD, snapshots);

@@ -38,6 +38,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.outbox.LeaseService;
 import io.concordcache.hibernate.outbox.OutboxTable;
 import io.concordcache.hibernate.outbox.PolledOutbox;
+import io.concordcache.hibernate.read.BatchCompletion;
 import io.concordcache.hibernate.read.PlannedFind;
 import io.concordcache.hibernate.read.PrimaryFallback;
 import io.concordcache.hibernate.region.BaseRegion;
@@ -86,6 +87,8 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.LoadEvent;
+import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -234,20 +237,26 @@ final class SessionFactoryCache implements RegionContext {
                     "{}verify is 100%: the cache is filled and checked, but all answers come from the database",
                     RegionSettings.PREFIX);
         }
+        BatchCompletion batches = settings.automatic() ? new BatchCompletion(this) : null;
         LoadListenerAdapter.install(sessionFactory(), (event, type, loader) -> {
-            Runnable load = () -> PlannedFind.aroundLoad(event, type, loader);
-            if (verifier == null) {
-                load.run();
+            if (batches == null) {
+                load(event, type, loader);
             } else {
-                verifier.aroundLoad(event, load);
+                batches.aroundLoad(event, type, () -> load(event, type, loader));
             }
-            PrimaryFallback.afterLoad(event, type, load);
         });
         AutoFilters filters = new AutoFilters(sessionFactory());
         neverAskedRoles = filters.collections();
         CollectionListenerAdapter.install(
                 sessionFactory(),
-                event -> CollectionAccess.countIfFiltered(event, filters),
+                (event, initialization) -> {
+                    CollectionAccess.countIfFiltered(event, filters);
+                    if (batches == null) {
+                        initialization.run();
+                    } else {
+                        batches.aroundInitialization(event, initialization);
+                    }
+                },
                 StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         CacheRestrictions.narrow(sessionFactory());
@@ -301,6 +310,16 @@ final class SessionFactoryCache implements RegionContext {
                 var _ = access.references(); // computes them
             }
         }
+    }
+
+    private void load(LoadEvent event, LoadEventListener.LoadType type, LoadEventListener loader) {
+        Runnable load = () -> PlannedFind.aroundLoad(event, type, loader);
+        if (verifier == null) {
+            load.run();
+        } else {
+            verifier.aroundLoad(event, load);
+        }
+        PrimaryFallback.afterLoad(event, type, load);
     }
 
     private void subscribe() {

@@ -393,16 +393,19 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         return EntityHitCheck.allows(session, persister(key), key.id(), context());
     }
 
-    /** Hibernate does not apply filters to cached entities, not even those that are declared for loads by key. */
     @Override
     boolean isBypassedBy(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
+        return super.isBypassedBy(session, entity) || isFiltered(session, Objects.requireNonNull(entity));
+    }
+
+    /** Hibernate does not apply filters to cached entities or natural ids, not even those that are declared for loads by key. */
+    static boolean isFiltered(SharedSessionContractImplementor session, EntityPersister entity) {
         LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
-        return super.isBypassedBy(session, entity)
-                || (influencers.hasEnabledFilters()
-                        && influencers.getEnabledFilterNames().stream()
-                                .anyMatch(name -> !name.equals(CacheMapping.TENANT_FILTER)
-                                        && influencers.getEnabledFilter(name).isAppliedToLoadByKey())
-                        && Objects.requireNonNull(entity).isAffectedByEnabledFilters(influencers, true));
+        return influencers.hasEnabledFilters()
+                && influencers.getEnabledFilterNames().stream()
+                        .anyMatch(name -> !name.equals(CacheMapping.TENANT_FILTER)
+                                && influencers.getEnabledFilter(name).isAppliedToLoadByKey())
+                && entity.isAffectedByEnabledFilters(influencers, true);
     }
 
     private static EntityPersister persister(Object key) {

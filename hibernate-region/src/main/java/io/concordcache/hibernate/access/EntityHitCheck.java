@@ -38,6 +38,11 @@ final class EntityHitCheck {
                 && session.getLoadQueryInfluencers().getEnabledCascadingFetchProfile() != null) {
             return false; // the load of a merge also fetches the lazy associations that cascade
         }
+        if (entity.hasSubclasses()
+                && context.mapping().limitations().hasSubclassReferencedByUniqueKey(entity.getRootEntityName())
+                && session.getPersistenceContextInternal().getProxy(session.generateEntityKey(id, entity)) != null) {
+            return false; // while it assembles a hit, Hibernate would assign the superclass's proxy to such a reference
+        }
         SessionReads reads = TransactionSync.of(session).reads();
         LoadEventListener.LoadType load = reads.loadType();
         if (load != null && load.isAllowProxyCreation() && replacesProxies(entity)) {

@@ -70,6 +70,11 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
                 : null;
     }
 
+    @Override
+    boolean isBypassedBy(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
+        return super.isBypassedBy(session, entity) || EntityAccess.isFiltered(session, entity(session));
+    }
+
     /** Unless it is reading the entity's row, Hibernate has the value from a load by id or by natural id. */
     @Override
     boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object id) {

@@ -120,6 +120,7 @@ public record AutomaticMapping(Set<Role> roles, Set<String> queryTables, Set<Str
             roles.remove(entity);
         } else if (roles.contains(entity)) {
             root.setCacheConcurrencyStrategy(READ_WRITE);
+            root.setLazyPropertiesCacheable(false); // a hit would initialize them
             root.getSubclassClosure().forEach(each -> each.setCached(true));
         }
         Role naturalId = new Role(Role.Kind.NATURAL_ID, root.getEntityName());

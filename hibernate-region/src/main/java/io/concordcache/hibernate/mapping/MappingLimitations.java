@@ -31,6 +31,7 @@ import org.hibernate.mapping.ManyToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Subclass;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.CustomType;
@@ -48,6 +49,7 @@ public final class MappingLimitations {
     private final Set<Role> withTimes = new HashSet<>();
     private final Set<Role> withSharedMutableState = new HashSet<>();
     private final Set<Role> withMutableIds = new HashSet<>();
+    private final Set<String> withReferencedSubclass = new HashSet<>();
     private final boolean ignoresCaseByDefault;
     private final Set<Role> ambiguousKeys = new HashSet<>();
 
@@ -91,6 +93,7 @@ public final class MappingLimitations {
             checkKey(metadata, naturalId, Bindings.naturalId(root));
             for (Property property : root.getSubclassPropertyClosure()) {
                 String name = root.getEntityName() + "." + property.getName();
+                Bindings.leaves(property.getValue()).forEach(value -> checkSubclassReference(value, metadata));
                 if (options.isQueryCacheEnabled()) {
                     checkQueryResults(name, property.getValue(), root, metadata);
                 }
@@ -104,6 +107,14 @@ public final class MappingLimitations {
                 }
             }
         });
+    }
+
+    private void checkSubclassReference(Value value, Metadata metadata) {
+        if (value instanceof ToOne reference
+                && !reference.isReferenceToPrimaryKey()
+                && Bindings.target(metadata, reference) instanceof Subclass target) {
+            withReferencedSubclass.add(target.getRootClass().getEntityName());
+        }
     }
 
     /** Hibernate loses an array that it reads from the cache, and deletes its rows at the next flush. */
@@ -275,6 +286,11 @@ public final class MappingLimitations {
 
     boolean hasTextKeyIn(String table) {
         return textKeyTables.contains(table);
+    }
+
+    /** Returns whether an association finds a subclass of this root entity by a unique key, as an inverse one-to-one does. */
+    public boolean hasSubclassReferencedByUniqueKey(String root) {
+        return withReferencedSubclass.contains(root);
     }
 
     /** Returns whether the role's state may depend on the JDBC time zone. */

@@ -29,12 +29,25 @@ final class PendingLoads {
 
     private final SharedSessionContractImplementor session;
     private final PersistenceContext context;
-    private final RegionKey key;
+    private final @Nullable EntityPersister entity;
+    private final @Nullable CollectionPersister collection;
+    private final Object id;
 
     PendingLoads(SharedSessionContractImplementor session, RegionKey key) {
+        this(session, key.entity(), key.collection(), key.id());
+    }
+
+    /** Exactly one of the persisters is set. */
+    PendingLoads(
+            SharedSessionContractImplementor session,
+            @Nullable EntityPersister entity,
+            @Nullable CollectionPersister collection,
+            Object id) {
         this.session = session;
         this.context = session.getPersistenceContextInternal();
-        this.key = key;
+        this.entity = entity;
+        this.collection = collection;
+        this.id = id;
     }
 
     /** Returns whether a miss may share its statement with other loads. */
@@ -59,53 +72,66 @@ final class PendingLoads {
         }
         SubselectFetch subselect = subselect();
         if (subselect != null) {
-            return subselect.getResultingEntityKeys().stream()
-                    .map(EntityKey::getIdentifier)
-                    .toList();
+            return ownersOf(subselect);
         }
         return queued(batchSize() * (int) Math.min(2 * roundTrips, MAX_BATCHES));
     }
 
+    /** Returns the other identifiers that batch or subselect fetching would load with this one if nothing were cached. */
+    List<?> othersInStatement() {
+        SubselectFetch subselect = subselect();
+        int size =
+                entity == null ? batchSize() : session.getLoadQueryInfluencers().effectiveBatchSize(entity);
+        if (subselect == null && size <= 1) {
+            return List.of();
+        }
+        List<?> ids = subselect == null ? queued(size) : ownersOf(subselect);
+        return ids.stream().filter(each -> each != null && !each.equals(id)).toList();
+    }
+
+    private static List<?> ownersOf(SubselectFetch subselect) {
+        return subselect.getResultingEntityKeys().stream()
+                .map(EntityKey::getIdentifier)
+                .toList();
+    }
+
     private SessionReads.@Nullable MultiLoad multiLoad() {
         SessionReads.MultiLoad current = TransactionSync.of(session).reads().multiLoad();
-        return current != null && current.entity().equals(key.entity()) ? current : null;
+        return current != null && current.entity().equals(entity) ? current : null;
     }
 
     private @Nullable SubselectFetch subselect() {
-        CollectionPersister collection = key.collection();
         return collection != null
                         && session.getLoadQueryInfluencers().effectiveSubselectFetchEnabled(collection)
                         && ModelInternals.isKeyedByOwnerId(collection)
                 ? context.getBatchFetchQueue()
-                        .getSubselect(session.generateEntityKey(key.id(), collection.getOwnerEntityPersister()))
+                        .getSubselect(session.generateEntityKey(id, collection.getOwnerEntityPersister()))
                 : null;
     }
 
     /** Returns 1 or less unless the key is queued for batch fetching. */
     private int batchSize() {
         LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
-        EntityPersister entity = key.entity();
         if (!(session instanceof EventSource)) {
             return 0;
         }
         if (entity == null) {
-            return influencers.effectiveBatchSize(Objects.requireNonNull(key.collection()));
+            return influencers.effectiveBatchSize(Objects.requireNonNull(collection));
         }
-        return context.getBatchFetchQueue().containsEntityKey(session.generateEntityKey(key.id(), entity))
+        return context.getBatchFetchQueue().containsEntityKey(session.generateEntityKey(id, entity))
                 ? influencers.effectiveBatchSize(entity)
                 : 0;
     }
 
     private List<?> queued(int count) {
         BatchFetchQueue queue = context.getBatchFetchQueue();
-        EntityPersister entity = key.entity();
         CacheMode mode = session.getCacheMode();
         session.setCacheMode(CacheMode.IGNORE); // or the queue would ask the cache for each key
         try {
             return Arrays.asList(
                     entity != null
-                            ? queue.getBatchLoadableEntityIds(entity, key.id(), count)
-                            : queue.getCollectionBatch(key.collection(), key.id(), count));
+                            ? queue.getBatchLoadableEntityIds(entity, id, count)
+                            : queue.getCollectionBatch(collection, id, count));
         } finally {
             session.setCacheMode(mode);
         }
@@ -120,17 +146,15 @@ final class PendingLoads {
             return List.of();
         }
         List<Object> ids = new ArrayList<>();
-        EntityPersister entity = key.entity();
         if (entity == null) {
             context.forEachCollectionEntry(
-                    (collection, entry) -> {
-                        if (!collection.wasInitialized()
-                                && Objects.equals(entry.getLoadedPersister(), key.collection())) {
+                    (each, entry) -> {
+                        if (!each.wasInitialized() && Objects.equals(entry.getLoadedPersister(), collection)) {
                             ids.add(entry.getLoadedKey());
                         }
                     },
                     false);
-        } else if (context.getEntityHolder(session.generateEntityKey(key.id(), entity)) != null) {
+        } else if (context.getEntityHolder(session.generateEntityKey(id, entity)) != null) {
             context.getEntityHoldersByKey().forEach((other, holder) -> {
                 if (!holder.isEventuallyInitialized() && other.getPersister().equals(entity)) {
                     ids.add(other.getIdentifier());

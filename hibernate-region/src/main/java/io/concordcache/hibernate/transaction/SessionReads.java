@@ -267,6 +267,7 @@ public final class SessionReads {
     private @Nullable Hits hits;
     private @Nullable CollectionOwners owners;
     private @Nullable Load load;
+    private boolean isCompletingBatch;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
     private boolean hasQueriedDatabase;
@@ -445,6 +446,15 @@ public final class SessionReads {
     /** Returns whether a query or a load by id is in progress. */
     public boolean isLoading() {
         return load != null || query != null || multiLoad != null;
+    }
+
+    /** Returns whether the rest of a batch is being initialized, which must not start further batches. */
+    public boolean isCompletingBatch() {
+        return isCompletingBatch;
+    }
+
+    public void setCompletingBatch(boolean isCompleting) {
+        isCompletingBatch = isCompleting;
     }
 
     /** Notes that the load of a reference has found no row, so that Hibernate sets it to null. */
