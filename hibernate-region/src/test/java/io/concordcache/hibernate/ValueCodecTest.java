@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.compat.query.QueryCacheInternals;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.Entry;
@@ -12,9 +13,13 @@ import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.store.ReadLevel;
 import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.sql.Timestamp;
+import java.time.DayOfWeek;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -90,6 +95,42 @@ class ValueCodecTest {
                     .allocating(500, 2_000_000)
                     .then(value -> assertThat(values.write("r", tag, value)).isNotNull())
                     .run();
+        }
+    }
+
+    private static List<Object> itemsAfterRoundTrip(ValueCodec values, Object... items) {
+        Object read = read(
+                values,
+                values.write(7, QueryCacheInternals.newResult(42, Arrays.asList(items)))
+                        .unwrap());
+        assertThat(QueryCacheInternals.timestamp(read)).isEqualTo(42);
+        return QueryCacheInternals.rows(read);
+    }
+
+    @Test
+    @Tag("each-version")
+    void aResultKeepsItsColumnsInBothEncodings() {
+        Object[] plain = {1L, 2, (short) 3, "text", null, true, new BigDecimal("1.50"), DayOfWeek.MONDAY, new byte[] {4}
+        };
+        Object[] other = {1L, new Timestamp(5)};
+        try (SessionFactory factory = open()) {
+            ValueCodec values = filled(factory);
+
+            assertThat(itemsAfterRoundTrip(values, plain, plain, 2)).containsExactly(plain, plain, 2);
+            assertThat(itemsAfterRoundTrip(values, "a", null, 2)).containsExactly("a", null, 2);
+            assertThat(itemsAfterRoundTrip(values, other, 1)).containsExactly(other, 1);
+            assertThat(itemsAfterRoundTrip(values, new String[] {"a"}, 1).getFirst())
+                    .isExactlyInstanceOf(String[].class);
+        }
+    }
+
+    @Test
+    void aPlainResultHasStableBytes() {
+        try (SessionFactory factory = open()) {
+            Object result = QueryCacheInternals.newResult(42, List.of(new Object[] {1L, "a"}, 1));
+
+            assertThat(HexFormat.of().formatHex(filled(factory).write(7, result).unwrap()))
+                    .isEqualTo("00000000000000070301020a540202020201020a020102016101020902");
         }
     }
 

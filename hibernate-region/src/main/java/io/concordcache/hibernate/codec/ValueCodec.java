@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Encodes and decodes cached values. A value starts with an 8-byte tag: a checksum of the Hibernate version, the
  * application's namespace and the mapping's signature, and one of the database's identity.
  * The object follows, subject to the class filter;
- * entities and collections are encoded element by element. A value that has another tag or cannot be decoded is a miss.
+ * entities, collections and most query results are encoded element by element. A value that has another tag or cannot be decoded is a miss.
  */
 public final class ValueCodec {
     private static final Logger LOG = LoggerFactory.getLogger(ValueCodec.class);
@@ -58,6 +58,9 @@ public final class ValueCodec {
     private static final byte OTHER = 0;
     private static final byte ENTITY = 1;
     private static final byte COLLECTION = 2;
+
+    /** Release 0.7 cannot read it, but has other keys for its results. */
+    private static final byte PLAIN_RESULT = 3;
     /** Bounds the distinct warnings, because their text may come from the stored bytes. */
     private static final int MAX_WARNINGS = 1000;
 
@@ -242,6 +245,9 @@ public final class ValueCodec {
         } else if (value instanceof CollectionCacheEntry collection) {
             out.writeByte(COLLECTION);
             TupleCodec.write(out, marshaller(), collection.getState());
+        } else if (PlainResults.isPlain(value)) {
+            out.writeByte(PLAIN_RESULT);
+            PlainResults.write(out, marshaller(), value);
         } else {
             out.writeByte(OTHER);
             TupleCodec.write(out, marshaller(), results.toStored(value, factory.get()));
@@ -316,6 +322,7 @@ public final class ValueCodec {
                 StructuredCollectionCacheEntry.INSTANCE.destructure(Arrays.asList((Object[]) first), factory.get());
             case ENTITY ->
                 entity(String.valueOf(first), TupleCodec.read(all, marshaller()), TupleCodec.read(all, marshaller()));
+            case PLAIN_RESULT -> PlainResults.of(first, TupleCodec.read(all, marshaller()));
             default -> throw new MarshalException("corrupt data: unknown value kind");
         };
     }

@@ -43,11 +43,14 @@ final class StoredMapping {
 
     /** Returns whether an update of the entity or of a subclass may write what cannot be compared. */
     boolean isOpaque(EntityPersister entity) {
-        return opaque.computeIfAbsent(
-                entity.getEntityName(),
-                _ -> entity.isMutable()
-                        && entity.getSubclassEntityNames().stream()
-                                .anyMatch(name -> entity(name).isOpaque()));
+        Boolean known = opaque.get(entity.getEntityName());
+        return known != null
+                ? known
+                : opaque.computeIfAbsent(
+                        entity.getEntityName(),
+                        _ -> entity.isMutable()
+                                && entity.getSubclassEntityNames().stream()
+                                        .anyMatch(name -> entity(name).isOpaque()));
     }
 
     /** Returns whether a hit of the role may be written back, but cannot be compared with its rows. */

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.connection.Callers;
 import io.concordcache.hibernate.compat.conversion.RoleConversion;
 import io.concordcache.hibernate.compat.conversion.RowRecord;
+import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.ResultContents;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
@@ -64,11 +65,23 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         if (query == null || session.isDefaultReadOnly()) {
             return true;
         }
-        ResultContents unchecked = session instanceof EventSource
-                ? new ResultContents(
-                        mapping::isOpaque, each -> mapping.collection(each).isRewritten())
-                : new ResultContents(EntityPersister::isMutable, _ -> false);
-        return !unchecked.anyIn(query.statement(), result, session);
+        return !GeneratedSelect.contentsMatch(
+                query.statement(), result, session, contents -> isUnchecked(contents, session));
+    }
+
+    private boolean isUnchecked(ResultContents contents, SharedSessionContractImplementor session) {
+        boolean hasEvents = session instanceof EventSource;
+        for (EntityPersister entity : contents.entities()) {
+            if (hasEvents ? mapping.isOpaque(entity) : entity.isMutable()) {
+                return true;
+            }
+        }
+        for (CollectionPersister collection : contents.collections()) {
+            if (hasEvents && mapping.collection(collection).isRewritten()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -153,10 +166,11 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         RoleConversion conversion = context.values().conversions().of(entity);
         StoredEntity stored = mapping.entity(entity.getEntityName());
         Type[] types = entity.getPropertyTypes();
+        boolean isConverted = conversion.converts(entity);
         @Nullable Object[] copies = attributes.clone();
         for (int i = 0; i < copies.length; i++) {
             Object value = copies[i];
-            if (stored.compares(i) && conversion.converts(entity, i)) {
+            if (isConverted && stored.compares(i) && conversion.converts(entity, i)) {
                 RowRecord.Columns columns =
                         TransactionSync.of(session).origin().rowRecord().columnsOf(id, session);
                 copies[i] = conversion.storedAttribute(entity, i, value, columns, session);

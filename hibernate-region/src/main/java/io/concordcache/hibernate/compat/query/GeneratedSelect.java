@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.query.spi.Limit;
 import org.hibernate.sql.exec.spi.ExecutionContext;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Marks a statement that Hibernate has generated from the mapping, and carries its shape to each execution. Immutable. */
+/** Marks a statement that Hibernate has generated from the mapping, and carries its shape to each execution. Thread-safe. */
 public final class GeneratedSelect implements JdbcValuesMappingProducer {
     private static final Logger LOG = LoggerFactory.getLogger(GeneratedSelect.class);
     private static final SelectAnalysis.Analyzer ANALYZER =
@@ -34,6 +35,9 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     private final SelectAnalysis analysis;
     private final @Nullable String uncacheableValue;
     private final @Nullable String selectedEntity;
+
+    /** Null until the first hit. */
+    private volatile @Nullable ResultContents contents;
 
     private GeneratedSelect(JdbcValuesMappingProducer producer, Object statement) {
         this.producer = producer;
@@ -145,6 +149,41 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     /** Returns whether it loads entities or collections by their keys. */
     public static boolean isLoader(JdbcOperationQuery statement, ExecutionContext execution) {
         return !CacheableExecution.isOfQuery(execution) && isGenerated(statement);
+    }
+
+    /** Returns whether the contents of any statement's cached result may pass a test. */
+    public static boolean contentsMatch(
+            JdbcOperationQuery select,
+            Object result,
+            SharedSessionContractImplementor session,
+            Predicate<ResultContents> isWanted) {
+        if (!ResultContents.hasRow(result)) {
+            return false;
+        }
+        List<Object> rows = QueryCacheInternals.rows(result);
+        JdbcValuesMetadata metadata =
+                rows != null && rows.getFirst() instanceof JdbcValuesMetadata first ? first : null;
+        try {
+            JdbcValuesMappingProducer producer = QueryInternals.mappingProducer(select);
+            JdbcValuesMapping mapping =
+                    producer.resolve(metadata, session.getLoadQueryInfluencers(), session.getFactory());
+            return isWanted.test(
+                    producer instanceof GeneratedSelect generated
+                            ? generated.contentsOf(mapping)
+                            : ResultContents.of(mapping));
+        } catch (RuntimeException _) {
+            return false; // a native query with another result mapping; Hibernate decides
+        }
+    }
+
+    /** All mappings of a generated select have the same results. */
+    private ResultContents contentsOf(JdbcValuesMapping mapping) {
+        ResultContents known = contents;
+        if (known == null) {
+            known = ResultContents.of(mapping);
+            contents = known;
+        }
+        return known;
     }
 
     @Override

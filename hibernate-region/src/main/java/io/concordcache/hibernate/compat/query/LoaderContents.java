@@ -31,13 +31,9 @@ public record LoaderContents(List<EntityPersister> entities, boolean hasOnlyEnti
             }
         }
         boolean selectsEntities = entities.size() == mapping.getDomainResults().size();
-        ResultContents collector = new ResultContents(
-                joined -> {
-                    entities.add(joined);
-                    return false;
-                },
-                _ -> true);
-        boolean hasCollection = collector.anyIn(mapping);
-        return new LoaderContents(entities, selectsEntities && !hasCollection, mapping.getRowToCacheSize() > 0);
+        ResultContents joined = ResultContents.of(mapping);
+        entities.addAll(joined.entities());
+        return new LoaderContents(
+                entities, selectsEntities && joined.collections().isEmpty(), mapping.getRowToCacheSize() > 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat.query;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.SessionHandles;
 import io.concordcache.raft.marshal.MarshalException;
 import java.lang.reflect.Constructor;
 import java.util.List;
@@ -46,7 +47,16 @@ public final class QueryCacheInternals {
     /** Returns the items of a cached result, or null for other values. */
     @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache
     public static @Nullable List<Object> rows(Object value) {
-        return Coupling.RESULT_ROWS.isMemberOf(value) ? (List<Object>) Coupling.RESULT_ROWS.get(value) : null;
+        return Coupling.RESULT_ROWS.isMemberOf(value) ? (List<Object>) SessionHandles.resultRows(value) : null;
+    }
+
+    /** Returns whether {@link #newResult} works with this version of Hibernate. */
+    public static boolean canCreateResults() {
+        return Coupling.NEW_RESULT.exists();
+    }
+
+    public static Object newResult(long timestamp, List<@Nullable Object> items) {
+        return Coupling.NEW_RESULT.newInstance(timestamp, items);
     }
 
     /** Returns how many of a result's items are rows. They may follow column metadata, and a count follows them. */
@@ -66,6 +76,6 @@ public final class QueryCacheInternals {
 
     /** Returns the caching timestamp of the transaction that loaded a result. */
     public static long timestamp(Object result) {
-        return (Long) Coupling.RESULT_TIMESTAMP.get(result);
+        return (Long) SessionHandles.resultTimestamp(result);
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat.query;
 
 import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.SessionHandles;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
@@ -13,7 +14,7 @@ public final class QueryInternals {
     private QueryInternals() {}
 
     public static JdbcValuesMappingProducer mappingProducer(JdbcOperationQuery select) {
-        return (JdbcValuesMappingProducer) Coupling.MAPPING_PRODUCER.get(select);
+        return (JdbcValuesMappingProducer) SessionHandles.mappingProducer(select);
     }
 
     public static boolean isNativeMutation(JdbcOperationQuery statement) {

@@ -138,6 +138,7 @@ public enum Coupling {
     COUNTED_QUERY(Need.QUERY_CACHE, "query.internal.DelegatingDomainQueryExecutionContext#delegate"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
     RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
+    NEW_RESULT(Need.SPEED, "cache.internal.QueryResultsCacheImpl$CacheItem#init/2"),
     EVICT_QUERY_REGIONS(Need.QUERY_CACHE, "Cache#evictQueryRegions/0"),
     RESULT_SELECTIONS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#sqlSelections"),
     RESULT_PUTS(Need.QUERY_CACHE, "sql.results.jdbc.internal.JdbcValuesResultSetImpl#queryCachePutManager"),

@@ -18,7 +18,8 @@ public final class Members {
     /**
      * Returns a member that has been made accessible.
      *
-     * @param path {@code class#field}, or {@code class#method/parameters} with their number or the type of the only one. A constructor's name is {@code new}
+     * @param path {@code class#field}, or {@code class#method/parameters} with their number or the type of the only one. A constructor's name is {@code new}, or
+     *     {@code init} if it need not be public
      */
     static Optional<Member> find(String path) {
         int hash = path.indexOf('#');
@@ -36,6 +37,8 @@ public final class Members {
             candidates = fields(owner).filter(each -> each.getName().equals(signature));
         } else if (parts[0].equals("new")) {
             candidates = Stream.of(owner.getConstructors()).filter(each -> takes(each, parts[1]));
+        } else if (parts[0].equals("init")) {
+            candidates = Stream.of(owner.getDeclaredConstructors()).filter(each -> takes(each, parts[1]));
         } else {
             candidates = Stream.of(owner.getMethods())
                     .filter(each -> each.getName().equals(parts[0]) && takes(each, parts[1]));
