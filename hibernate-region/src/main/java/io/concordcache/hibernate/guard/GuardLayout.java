@@ -150,8 +150,19 @@ public final class GuardLayout {
 
     /** Returns a guard of the rows whose key column has a value with this token. A null token stands for the wildcard. */
     public Guard ofKey(String column, @Nullable String token, String change) {
-        return guard(
-                column, token == null, Guard.mix(column.hashCode(), token == null ? 0 : Guard.hash(token)), change);
+        return guard(column, token == null, scopeOf(column, token), change);
+    }
+
+    /** Adds what {@link #ofKey} returns for each of several changes. */
+    void addOfKey(String column, String token, List<String> changes, List<Guard> guards) {
+        long scope = scopeOf(column, token);
+        for (int i = 0; i < changes.size(); i++) {
+            guards.add(guard(column, false, scope, changes.get(i)));
+        }
+    }
+
+    private static long scopeOf(String column, @Nullable String token) {
+        return Guard.mix(column.hashCode(), token == null ? 0 : Guard.hash(token));
     }
 
     private Guard guard(@Nullable String column, boolean isWildcard, long scope, String change) {

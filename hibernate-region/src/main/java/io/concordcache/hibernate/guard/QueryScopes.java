@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the guards that the results of one SQL text need. Immutable. */
+/** Finds the guards that the results of one SQL text need. Thread-safe. */
 public final class QueryScopes {
     /** A query that reads more columns of a table depends on any change in its scope. */
     private static final int MAX_COLUMNS = 4;
@@ -33,8 +33,14 @@ public final class QueryScopes {
     /** @param keys the most selective first */
     private record Source(GuardLayout layout, List<Key> keys, List<Guard> ofTable) {}
 
+    /** The guards of the spaces that the text does not show. */
+    private record OfSpaces(Set<String> spaces, List<Guard> guards) {}
+
     private final List<Source> sources = new ArrayList<>();
     private final Set<String> tables = new HashSet<>();
+
+    /** The executions of a text nearly always have the same spaces. */
+    private volatile OfSpaces last = new OfSpaces(Set.of(), List.of());
 
     QueryScopes(SelectText text, Map<String, GuardLayout> layouts) {
         for (SelectText.Source source : text.sources()) {
@@ -95,6 +101,17 @@ public final class QueryScopes {
                 guards.addAll(source.ofTable);
             }
         }
+        OfSpaces known = last;
+        if (!known.spaces.equals(spaces)) {
+            known = new OfSpaces(Set.copyOf(spaces), guardsBesideText(spaces));
+            last = known;
+        }
+        guards.addAll(known.guards);
+        return guards;
+    }
+
+    private List<Guard> guardsBesideText(Set<String> spaces) {
+        List<Guard> guards = new ArrayList<>();
         for (String space : spaces) {
             String table = SqlNames.normalize(space);
             if (!tables.contains(table) && !table.startsWith("#")) { // such a space stands for no table
@@ -110,9 +127,7 @@ public final class QueryScopes {
             List<String> tokens = tokensOf(key, parameters);
             if (tokens != null) {
                 for (String token : tokens) {
-                    for (String change : key.changes) {
-                        guards.add(source.layout.ofKey(key.column, token, change));
-                    }
+                    source.layout.addOfKey(key.column, token, key.changes, guards);
                 }
                 guards.addAll(key.wildcards);
                 return true;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a second set of guards for the results of one SQL text, which proves as much as that of its {@link QueryScopes}. The columns that the query evaluates
- * decide which rows it returns, and those that it only selects matter only in these rows. Immutable.
+ * decide which rows it returns, and those that it only selects matter only in these rows. Thread-safe.
  */
 public final class RowScopes {
     /** Each costs a guard, and each hit that relies on them a lookup. */

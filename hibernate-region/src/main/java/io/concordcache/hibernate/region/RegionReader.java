@@ -171,6 +171,9 @@ public final class RegionReader implements RemovalSource {
 
     /** Returns the entry by a linearizable read, or null. */
     public @Nullable Entry entry(Bytes key) {
+        if (!isMember && store.read(region, () -> reader.copy(key, ReadLevel.LINEARIZABLE)) instanceof Entry copy) {
+            return copy; // it needs no deadline
+        }
         return store.readInTime(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
     }
 

@@ -83,7 +83,10 @@ public final class BuiltInNames {
 
     /** Returns whether PostgreSQL or SQLite would read the clock to convert a string to a time. */
     public static boolean isRelativeTime(String value) {
-        return RELATIVE_TIME.matcher(value).matches();
+        // Each hit of a query asks this for its parameters, most of which their first character rules out.
+        return !value.isEmpty()
+                && (value.charAt(0) <= '9' || "nNtTyY".indexOf(value.charAt(0)) >= 0)
+                && RELATIVE_TIME.matcher(value).matches();
     }
 
     /** Returns whether a name is built in and writes nothing. That is needed only while the catalog cannot tell. */

@@ -57,12 +57,24 @@ public final class ConnectionProxy implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         switch (method.getName()) {
-            case "commit" -> advice.commit(DriverProxies.call(target, method, arguments));
+            case "commit" ->
+                advice.commit(arguments == null ? this::commit : DriverProxies.call(target, method, arguments));
+            case "getAutoCommit" -> {
+                return target.getAutoCommit();
+            }
+            case "isClosed" -> {
+                return target.isClosed();
+            }
+            case "getWarnings" -> {
+                return target.getWarnings();
+            }
+            case "clearWarnings" -> target.clearWarnings();
             case "setAutoCommit" -> {
-                if (!(Boolean) arguments[0]) {
-                    return DriverProxies.forward(target, method, arguments);
+                if ((Boolean) arguments[0]) {
+                    advice.commit(this::enableAutoCommit);
+                } else {
+                    target.setAutoCommit(false);
                 }
-                advice.commit(DriverProxies.call(target, method, arguments));
             }
             case "setTransactionIsolation" -> advice.mayCommit(DriverProxies.call(target, method, arguments));
             case "rollback" -> {
@@ -87,6 +99,16 @@ public final class ConnectionProxy implements InvocationHandler {
                 return invokeWithResult((Connection) proxy, method, arguments);
             }
         }
+        return null;
+    }
+
+    private @Nullable Object commit() throws SQLException {
+        target.commit();
+        return null;
+    }
+
+    private @Nullable Object enableAutoCommit() throws SQLException {
+        target.setAutoCommit(true);
         return null;
     }
 
