@@ -12,6 +12,7 @@ import io.concordcache.hibernate.guard.RowScopes;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.store.MissLog;
+import io.concordcache.hibernate.store.OfferBatch;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.TracedWrite;
 import io.concordcache.hibernate.transaction.QueryOutcome;
@@ -255,12 +256,14 @@ public final class GuardRegion extends BaseRegion {
         if (isUsable() && sinceOf(reader().leasedEntry(guard.key())) <= timestamp) {
             return true;
         }
-        load(List.of(guard), timestamp);
+        try (OfferBatch batch = new OfferBatch(store())) {
+            load(List.of(guard), timestamp, batch);
+        }
         return false;
     }
 
     /** Stores the guards that are missing or newer, without waiting. The store refuses one that is locked, or has been since the timestamp. */
-    void load(List<Guard> guards, long timestamp) {
+    void load(List<Guard> guards, long timestamp, OfferBatch batch) {
         if (!isUsable()) {
             return;
         }
@@ -270,7 +273,8 @@ public final class GuardRegion extends BaseRegion {
             writer().offerUnless(
                             key,
                             known -> sinceOf(known) <= timestamp,
-                            new LoadCommand.PutFromLoad(slot(key), timestamp, since));
+                            new LoadCommand.PutFromLoad(slot(key), timestamp, since),
+                            batch);
         }
     }
 

@@ -17,6 +17,9 @@ record LookupHistory(double hitShare, double roundTripNanos, double statementNan
     /** From this share on, sessions wait however fast the statement is, because a hit also takes load off the database. */
     private static final double MIN_SHARE = 0.1;
 
+    /** After a clear, three misses show that no other node is filling the region. */
+    private static final double MAX_SHARE_AFTER_CLEAR = 0.14;
+
     /** About one in this many lookups is awaited if there is no other way to measure them. */
     private static final int PROBE_INTERVAL = 8;
 
@@ -33,6 +36,13 @@ record LookupHistory(double hitShare, double roundTripNanos, double statementNan
     LookupHistory afterOmittedLookup() {
         double share = Math.min(1, hitShare + MIN_SHARE * WEIGHT / PROBE_INTERVAL);
         return new LookupHistory(share, roundTripNanos, statementNanos);
+    }
+
+    /** Follows a clear by this client. One at startup, before any lookup, says nothing about the instances that start with it. */
+    LookupHistory afterClear() {
+        return roundTripNanos == 0
+                ? this
+                : new LookupHistory(Math.min(hitShare, MAX_SHARE_AFTER_CLEAR), roundTripNanos, statementNanos);
     }
 
     LookupHistory afterStatement(long nanos) {

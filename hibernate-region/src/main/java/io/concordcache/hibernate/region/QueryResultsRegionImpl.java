@@ -12,6 +12,7 @@ import io.concordcache.hibernate.guard.Guard;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.MissLog;
+import io.concordcache.hibernate.store.OfferBatch;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -177,7 +178,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                 ? lookUp(name, tag.get(), isLocal, version -> true)
                 : lookUpNew(
                         name,
-                        remote.ofResults(query),
+                        remote.ofResults(query).after(lookups.ownClears()),
                         TransactionSync.of(session).reads(),
                         () -> lookUp(name, tag.get(), false, version -> true));
         if (!(result instanceof MissReason)) {
@@ -283,10 +284,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             List<Guard> guards = region.guardsToLoad(query, value);
             long loaded = QueryCacheInternals.timestamp(value);
             BooleanSupplier send = () -> {
-                region.load(guards, loaded);
-                return writer().offerResult(
-                                name,
-                                new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, expiry)));
+                try (OfferBatch batch = new OfferBatch(store())) {
+                    region.load(guards, loaded, batch);
+                    return writer().offerResult(
+                                    name,
+                                    new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, expiry)),
+                                    batch);
+                }
             };
             // Hibernate also offers the first rows of a query that fails.
             query.setOnSuccess(() -> {

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.store.OfferBatch;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
@@ -79,12 +80,12 @@ public final class RegionWriter {
     }
 
     /** Like {@link #offer}, for a query result. On a cluster, other threads miss instead of waiting. */
-    boolean offerResult(Bytes key, Command.Write put) {
+    boolean offerResult(Bytes key, Command.Write put, OfferBatch batch) {
         counters.onCached(key);
+        CompletableFuture<List<Outcome>> offered = batch.add(region, put);
         if (!store.store().isClustered()) {
-            return offer(key, put);
+            return track(key, offered, () -> DONE);
         }
-        CompletableFuture<List<Outcome>> offered = store.offer(region, put);
         if (offered != null) {
             rememberLoad(key, PendingWrite.awaitedByCaller(settle(key, offered, () -> DONE), false, cached -> false));
         }
@@ -92,7 +93,7 @@ public final class RegionWriter {
     }
 
     /** Like {@link #offerResult}, for a load that the current entry may make unnecessary. Reads that entry without waiting. */
-    void offerUnless(Bytes key, Predicate<@Nullable Entry> isEnough, LoadCommand.PutFromLoad load) {
+    void offerUnless(Bytes key, Predicate<@Nullable Entry> isEnough, LoadCommand.PutFromLoad load, OfferBatch batch) {
         boolean isLocal = !Boolean.FALSE.equals(store.read(region, () -> reader.isLocal(key)));
         if (isLocal && isEnough.test(store.readInTime(region, () -> reader.peek(key)))) {
             return;
@@ -100,7 +101,7 @@ public final class RegionWriter {
         CompletableFuture<List<@Nullable Entry>> read =
                 isLocal || store.isSlow() ? null : store.read(region, () -> reader.prefetch(List.of(key)));
         CompletableFuture<List<Outcome>> offered = read == null
-                ? offerOrDrop(load)
+                ? Objects.requireNonNullElse(batch.add(region, load), DONE)
                 : read.thenCompose(found -> isEnough.test(found.getFirst()) ? DONE : offerOrDrop(load));
         CompletableFuture<?> done = offered.exceptionally(_ -> List.of());
         rememberLoad(

@@ -7,6 +7,20 @@ import org.jspecify.annotations.Nullable;
 /** Measures one kind of a client's remote lookups, whether or not sessions wait for them. Thread-safe. */
 public final class RemoteLookups {
     private volatile LookupHistory history = LookupHistory.INITIAL;
+    private volatile long clears;
+
+    /** Takes the number of this client's clears of the entries so far, and returns this instance. */
+    RemoteLookups after(long ownClears) {
+        if (ownClears > clears) {
+            recordClears(ownClears);
+        }
+        return this;
+    }
+
+    private synchronized void recordClears(long ownClears) {
+        clears = ownClears;
+        history = history.afterClear();
+    }
 
     /** Returns false if a session should report a miss at once, so that its statement overlaps the lookup. */
     public boolean isWorthWaiting() {

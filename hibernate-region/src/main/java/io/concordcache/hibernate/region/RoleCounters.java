@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class RoleCounters {
     private final Set<String> unknownInputs = ConcurrentHashMap.newKeySet();
     private final LongAdder localHits = new LongAdder();
     private final LongAdder remoteHits = new LongAdder();
+    private final AtomicLong ownClears = new AtomicLong();
     private final RemoteLookups direct = new RemoteLookups();
     private final RemoteLookups referenced = new RemoteLookups();
 
@@ -68,12 +70,12 @@ public final class RoleCounters {
 
     /** Returns the remote lookups of the new keys that Hibernate has asked for. */
     public RemoteLookups directLookups() {
-        return direct;
+        return direct.after(ownClears());
     }
 
     /** Returns the remote lookups of the new keys that a cached value refers to. */
     public RemoteLookups referencedLookups() {
-        return referenced;
+        return referenced.after(ownClears());
     }
 
     /** Returns false if this node has seen or stored an entry for the key, so that a lookup is always worth waiting for. */
@@ -193,6 +195,11 @@ public final class RoleCounters {
 
     synchronized void onClear(MissReason reason) {
         history.onClear(reason);
+        ownClears.incrementAndGet();
+    }
+
+    long ownClears() {
+        return ownClears.get();
     }
 
     /** Must be called outside the lock, which the store's threads take. */

@@ -472,13 +472,12 @@ public final class StoreConnection implements AutoCloseable {
     }
 
     private void submit(List<LoadQueue.Load> batch) {
-        List<CompletableFuture<List<Outcome>>> results =
-                store.submitLoads(batch.stream().map(LoadQueue.Load::command).toList());
-        offered.addAndGet(batch.size());
+        List<CompletableFuture<List<Outcome>>> results = offerAll(
+                batch.stream().map(LoadQueue.Load::region).toList(),
+                batch.stream().map(LoadQueue.Load::command).toList());
         for (int i = 0; i < batch.size(); i++) {
             LoadQueue.Load load = batch.get(i);
             var _ = results.get(i).whenComplete((outcomes, failure) -> {
-                onOfferCompleted(load.region(), failure);
                 if (failure == null) {
                     if (outcomes.get(0).status() == Outcome.Status.HELD) {
                         recentLoads.add(outcomes.get(0).afterVersion(), load.origin());
@@ -489,6 +488,18 @@ public final class StoreConnection implements AutoCloseable {
                 }
             });
         }
+    }
+
+    /** Sends best-effort commands, each of the region at its position, in as few log entries as possible. */
+    List<CompletableFuture<List<Outcome>>> offerAll(List<RegionHandle> regions, List<? extends Command> commands) {
+        List<CompletableFuture<List<Outcome>>> sent = store.submitLoads(commands);
+        offered.addAndGet(commands.size());
+        List<CompletableFuture<List<Outcome>>> counted = new ArrayList<>(sent.size());
+        for (int i = 0; i < sent.size(); i++) {
+            RegionHandle region = regions.get(i);
+            counted.add(sent.get(i).whenComplete((_, failure) -> onOfferCompleted(region, failure)));
+        }
+        return counted;
     }
 
     private void onOfferCompleted(RegionHandle region, @Nullable Throwable failure) {

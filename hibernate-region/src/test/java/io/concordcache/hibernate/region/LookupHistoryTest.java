@@ -24,6 +24,24 @@ class LookupHistoryTest {
     }
 
     @Test
+    void threeMissesSufficeAfterAClear() {
+        LookupHistory history =
+                LookupHistory.INITIAL.afterLookup(true, ROUND_TRIP).afterClear();
+        for (int i = 0; i < 3; i++) {
+            assertThat(history.isWorthWaiting()).isTrue();
+            history = history.afterLookup(false, ROUND_TRIP);
+        }
+
+        assertThat(history.isWorthWaiting()).isFalse();
+        assertThat(history.afterClear().isWorthWaiting()).isFalse();
+    }
+
+    @Test
+    void aClearBeforeTheFirstLookupChangesNothing() {
+        assertThat(LookupHistory.INITIAL.afterClear()).isEqualTo(LookupHistory.INITIAL);
+    }
+
+    @Test
     void oneHitMakesThemWaitAgain() {
         assertThat(afterMisses(10_000, 1).afterLookup(true, ROUND_TRIP).isWorthWaiting())
                 .isTrue();

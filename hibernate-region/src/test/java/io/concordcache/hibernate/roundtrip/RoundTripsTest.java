@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -280,6 +281,17 @@ class RoundTripsTest {
     }
 
     @Test
+    void aResultAndItsGuardsShareALogEntry() {
+        AtomicLong id = new AtomicLong(10_000);
+        eventually(() -> {
+            long before = requests("Append", "AppendAndRead");
+            assertThat(cost(client, Lookup.QUERY, id.incrementAndGet()).statements)
+                    .isOne();
+            assertThat(requests("Append", "AppendAndRead") - before).isOne();
+        });
+    }
+
+    @Test
     void theLoadsOfAStatementShareALogEntry() {
         eventually(() -> {
             client.getCache().evictAllRegions();
@@ -341,7 +353,8 @@ class RoundTripsTest {
                     SessionFactory cold = open(Map.of("store", own))) {
                 cold.getCache().evictAllRegions();
                 assertThat(cost(cold, lookup, 100).waits).isPositive();
-                readEach(cold, lookup, 101, 130);
+                cold.getCache().evictAllRegions();
+                readEach(cold, lookup, 101, 104);
 
                 assertThat(cost(cold, lookup, 150).waits).as("a miss").isZero();
                 assertThat(cost(cold, lookup, 150).statements)

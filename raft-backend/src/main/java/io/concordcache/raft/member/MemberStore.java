@@ -6,7 +6,6 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.core.value.Bytes;
@@ -203,7 +202,7 @@ public final class MemberStore implements InstrumentedStore {
     }
 
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<? extends Command> loads) {
         try {
             loads.forEach(this::writesFor);
             return components().writes.submitAll(loads);

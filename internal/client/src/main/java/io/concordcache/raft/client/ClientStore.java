@@ -3,7 +3,6 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.core.value.Bytes;
@@ -141,7 +140,7 @@ public final class ClientStore implements InstrumentedStore, RemoteGroup, ShardC
     }
 
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<? extends Command> loads) {
         return components.writes.submitAll(loads);
     }
 

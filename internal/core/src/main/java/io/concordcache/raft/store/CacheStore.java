@@ -1,7 +1,6 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.shard.ShardState;
 import io.concordcache.raft.core.shard.SlotSet;
@@ -41,8 +40,8 @@ public interface CacheStore extends AutoCloseable {
      */
     CompletableFuture<List<Outcome>> submit(Command command);
 
-    /** As {@link #submit(Command)} for each load of a Hibernate region, in as few log entries as possible. */
-    default List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
+    /** As {@link #submit(Command)} for each load or query result of a Hibernate region, in as few log entries as possible. */
+    default List<CompletableFuture<List<Outcome>>> submitLoads(List<? extends Command> loads) {
         return loads.stream().map(this::submit).toList();
     }
 

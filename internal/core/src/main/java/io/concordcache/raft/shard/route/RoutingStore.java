@@ -2,7 +2,6 @@ package io.concordcache.raft.shard.route;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
-import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.shard.Partition;
 import io.concordcache.raft.core.shard.ShardState;
@@ -167,7 +166,7 @@ public final class RoutingStore implements InstrumentedStore, ShardHealth.Source
 
     /** Regions are not partitioned. */
     @Override
-    public List<CompletableFuture<List<Outcome>>> submitLoads(List<LoadCommand.PutFromLoad> loads) {
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<? extends Command> loads) {
         return home.submitLoads(loads);
     }
 
