@@ -85,7 +85,8 @@ public final class MappingLimitations {
             checkTimes(metadata, role, Bindings.values(root));
             checkTimes(metadata, naturalId, Bindings.naturalId(root));
             checkSharing(metadata, role, Bindings.values(root));
-            if (!ImmutableTypes.contains(root.getIdentifier().getType().getReturnedClass())) {
+            Class<?> idClass = root.getIdentifier().getType().getReturnedClass(); // null for the composite id of a map
+            if (idClass == null || !ImmutableTypes.contains(idClass)) {
                 withMutableIds.add(role);
                 withSharedMutableState.add(naturalId); // its entry is the id itself
             }

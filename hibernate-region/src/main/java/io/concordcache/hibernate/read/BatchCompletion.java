@@ -61,7 +61,8 @@ public final class BatchCompletion {
                 && session.getLoadQueryInfluencers().getEnabledCascadingFetchProfile() == null
                 && !FetchPlans.affect(session, entity)
                 && hasStandardLoader(Role.Kind.ENTITY, entity.getRootEntityName())
-                && entity.getIdentifierType().getReturnedClass().isInstance(event.getEntityId())
+                && entity.getIdentifierType().getReturnedClass() instanceof Class<?> idClass
+                && idClass.isInstance(event.getEntityId())
                 && !ReferenceWalk.isLoaded(session, entity, event.getEntityId());
     }
 

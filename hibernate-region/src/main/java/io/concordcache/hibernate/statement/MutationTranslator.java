@@ -160,9 +160,10 @@ final class MutationTranslator {
                 .getEntityPersister();
         Object id = table.rowKey().size() == 1 ? where.get(table.rowKey()).get(0) : null;
         PersistenceContext entities = session.getPersistenceContextInternal();
-        Object element = elements.getIdentifierType().getReturnedClass().isInstance(id)
-                ? entities.getEntity(session.generateEntityKey(id, elements))
-                : mutation.instance();
+        Object element =
+                elements.getIdentifierType().getReturnedClass() instanceof Class<?> idClass && idClass.isInstance(id)
+                        ? entities.getEntity(session.generateEntityKey(id, elements))
+                        : mutation.instance();
         EntityEntry entry = element == null || !(session instanceof EventSource) ? null : entities.getEntry(element);
         EntityRow row = entry == null ? null : rowOf(entry.getPersister(), element);
         return row != null
