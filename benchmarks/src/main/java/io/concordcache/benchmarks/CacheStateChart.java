@@ -31,7 +31,7 @@ final class CacheStateChart {
     }
 
     private static Chart.Line line(Map<String, FigureTable> sheets, String column, String style) {
-        List<Figure> figures = new Summary(STATES, List.of(new Summary.Column(column, column)))
+        List<Figure> figures = new Summary(STATES, List.of(new Summary.Column(column)))
                 .of(sheets)
                 .figures();
         return new Chart.Line(

@@ -38,10 +38,6 @@ class PageTest {
         return "Before.\n\n<!-- figures: %s -->\n%s<!-- end of figures -->\n\nAfter.\n".formatted(name, text);
     }
 
-    private static String setups(String text) {
-        return "<!-- setups -->\n" + text + "<!-- end of setups -->\n";
-    }
-
     @Test
     void theManualMatchesTheStoredFigures() throws IOException {
         assertThat(Page.generated(ROOT))
@@ -53,53 +49,57 @@ class PageTest {
     }
 
     @Test
-    void anExcerptShowsOnlyTheTablesThatItNames() {
-        assertThat(Page.excerpted(between("puts", "old\n"), Map.of("puts", PUTS, "more", PUTS)))
-                .isEqualTo(between("puts", PUTS.toMarkdown() + "\n"));
+    void anExcerptSelectsRowsAndColumns() {
+        assertThat(new Excerpt(List.of("1 member"), List.of("median")).of(PUTS).figures())
+                .containsExactly(PUTS.figures().getFirst());
+        assertThatThrownBy(() -> new Excerpt(List.of("5 members"), List.of()).of(PUTS))
+                .hasMessage("the figures of 'benchmarks/run --stale' have no row '5 members'");
     }
 
     @Test
-    void theSummaryRetitlesStoredFigures() throws IOException {
-        Map<String, FigureTable> sheets = Page.read(ROOT.resolve("benchmarks/figures"));
-        List<Figure> stale = Stream.of(
-                        "Redisson", "Hazelcast", "Ehcache", "Concord single node", "Concord client", "no cache")
-                .map(column -> new Figure("stale", column, column.length(), Unit.COUNT))
-                .toList();
-        sheets.put("application", new FigureTable("", "", "", List.of(), stale));
+    void anExcerptLinksToAllFigures() throws IOException {
+        FigureTable heap = Page.read(ROOT.resolve("benchmarks/figures")).get("heap");
 
-        assertThat(Page.excerpted(between("summary", ""), sheets))
-                .contains("|  | no cache | Concord | Ehcache", "| stale pages served | 8 | 14 | 7 | 9 | 8 |\n");
+        assertThat(Page.written(between("heap", ""), Map.of("heap", heap)))
+                .contains("| Concord |", "> Excerpt from [heap.tsv](../benchmarks/figures/heap.tsv)")
+                .doesNotContain("cache2k");
+    }
+
+    @Test
+    void theSummaryHasEachShareOfWrites() throws IOException {
+        Map<String, FigureTable> sheets = Page.read(ROOT.resolve("benchmarks/figures"));
+        List<Figure> statements = Stream.of("0 % writes", "10 % writes", "Spring Data, 5 % writes")
+                .flatMap(row -> Stream.of(
+                                "Hazelcast", "Ehcache", "Concord single node", "Concord, two clients", "no cache")
+                        .map(column -> new Figure(row, column, column.length(), Unit.COUNT)))
+                .toList();
+        sheets.put("helpdesk", new FigureTable("", "", "", List.of(), statements));
+
+        assertThat(Page.summarized(between("summary", ""), sheets)).contains("""
+                        |  | no cache | Concord | Ehcache | Hazelcast |
+                        |---|---|---|---|---|
+                        | helpdesk: statements per request, 0 % writes | 8 | 20 | 7 | 9 |
+                        | helpdesk: statements per request, 10 % writes | 8 | 20 | 7 | 9 |
+                        | shop: stale pages served |""");
     }
 
     @Test
     void theSummaryNamesWhatIsMissing() {
-        assertThatThrownBy(() -> Summary.ONE_USER.of(Map.of()))
-                .hasMessage("the summary needs the figures 'application'");
-        assertThatThrownBy(() -> Summary.ONE_USER.of(Map.of("application", PUTS)))
+        assertThatThrownBy(() -> Summary.ofReadme(Map.of())).hasMessage("the summary needs the figures 'helpdesk'");
+        assertThatThrownBy(() -> Summary.ofReadme(Map.of("helpdesk", PUTS, "application", PUTS)))
                 .hasMessage("the summary needs 'stale' of 'no cache' in the figures 'application'");
     }
 
     @Test
     void replacesOnlyTheOldTable() {
-        assertThat(Page.written(between("puts", "old\n") + setups("old\n"), Map.of("puts", PUTS)))
-                .isEqualTo(between("puts", """
+        assertThat(Page.written(between("puts", "old\n"), Map.of("puts", PUTS))).isEqualTo(between("puts", """
                         |  | puts | median |
                         |---|---|---|
                         | 1 member | 12,100/s † | 73.5 µs |
                         | 3 members |  | 390 µs to 423 µs |
 
-                        > `benchmarks/run --stale`, 2026-12-18, [setup](#setups) 1, 2
-                        """) + setups("1. 2 cores\n2. Hazelcast 5.7.0: 2 backups\n"));
-    }
-
-    @Test
-    void aSharedSetupIsListedOnce() {
-        FigureTable more = new FigureTable("2026-12-19", "4 cores", "more", PUTS.configurations(), PUTS.figures());
-
-        assertThat(Page.written(
-                        between("puts", "") + between("more", "") + setups(""), Map.of("puts", PUTS, "more", more)))
-                .contains("2026-12-18, [setup](#setups) 1, 3\n", "2026-12-19, [setup](#setups) 2, 3\n")
-                .endsWith(setups("1. 2 cores\n2. 4 cores\n3. Hazelcast 5.7.0: 2 backups\n"));
+                        > [puts.tsv](../benchmarks/figures/puts.tsv), 2026-12-18, `benchmarks/run --stale`
+                        """));
     }
 
     @Test
@@ -123,10 +123,10 @@ class PageTest {
     @Test
     void noFiguresAreLostOrMissing() {
         assertThatThrownBy(() -> Page.written("", Map.of("puts", PUTS)))
-                .hasMessage("the page has no marker for the figures 'puts'");
+                .hasMessage("the page has no marker or link for the figures 'puts'");
         assertThatThrownBy(() -> Page.written(between("puts", ""), Map.of())).hasMessage("there are no figures 'puts'");
-        assertThatThrownBy(() -> Page.written(between("puts", ""), Map.of("puts", PUTS)))
-                .hasMessage("the page has no marker for the setups");
+        String linked = "See [puts.tsv](../benchmarks/figures/puts.tsv).";
+        assertThat(Page.written(linked, Map.of("puts", PUTS))).isEqualTo(linked);
     }
 
     @Test
