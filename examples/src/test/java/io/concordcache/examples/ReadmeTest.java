@@ -52,6 +52,14 @@ class ReadmeTest {
                 .toList();
     }
 
+    /** Returns the README's dependency on the JCache provider. */
+    private static String providerDependency() {
+        return blocks("README.md", "xml").stream()
+                .filter(block -> block.contains("concord-jcache-provider"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static String read(Path path) {
         try {
             return Files.readString(path);
@@ -81,7 +89,7 @@ class ReadmeTest {
     @Test
     void theGradleProjectHasTheDependencyOfTheReadme() {
         String coordinates = Pattern.compile(">([^<\\s]+)</")
-                .matcher(blocks("README.md", "xml").get(0))
+                .matcher(providerDependency())
                 .results()
                 .map(found -> found.group(1))
                 .collect(Collectors.joining(":"));
@@ -109,8 +117,7 @@ class ReadmeTest {
 
     @Test
     void theDocumentedDependencyMatchesTheTestedProject() {
-        assertThat(lines(read(ROOT.resolve("examples/hello/pom.xml"))))
-                .contains(lines(blocks("README.md", "xml").get(0)));
+        assertThat(lines(read(ROOT.resolve("examples/hello/pom.xml")))).contains(lines(providerDependency()));
     }
 
     @Test
