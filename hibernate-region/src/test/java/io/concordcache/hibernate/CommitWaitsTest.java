@@ -21,9 +21,12 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.memory.NearBounds;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import jakarta.persistence.Version;
 import jakarta.transaction.Synchronization;
 import java.io.IOException;
@@ -47,6 +50,8 @@ import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +101,19 @@ class CommitWaitsTest {
 
         @Column(unique = true)
         String label;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Depot depot;
+    }
+
+    @Entity(name = "Depot")
+    static class Depot {
+        @Id
+        long id;
+
+        @OneToMany(mappedBy = "depot")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Parcel> parcels;
     }
 
     public static final class Procedures {
@@ -171,8 +189,8 @@ class CommitWaitsTest {
             }
             return sql;
         });
-        SessionFactory factory =
-                database.open(settings, Item.class, LooseItem.class, AuditRow.class, Purchase.class, Parcel.class);
+        SessionFactory factory = database.open(
+                settings, Item.class, LooseItem.class, AuditRow.class, Purchase.class, Parcel.class, Depot.class);
         if (factories.isEmpty()) {
             factory.inTransaction(session -> {
                 LongStream.rangeClosed(1, 20).forEach(id -> session.persist(new Item(id, "old")));
@@ -360,11 +378,13 @@ class CommitWaitsTest {
         assertCurrent(factory);
     }
 
-    /** The near cache rules out the writes that a version does not show, which needs a read lease. */
+    /** Under a read lease, the near cache rules out the writes that a version does not show, for guards and for a cached collection. */
     private void assertAVersionSparesTheChecks(SessionFactory factory) {
         Parcel parcel = new Parcel();
         parcel.id = ids.incrementAndGet();
-        factory.inTransaction(session -> session.persist(parcel));
+        parcel.depot = new Depot();
+        parcel.depot.id = parcel.id;
+        factory.inTransaction(session -> List.of(parcel.depot, parcel).forEach(session::persist));
 
         assertSteps(
                 factory,

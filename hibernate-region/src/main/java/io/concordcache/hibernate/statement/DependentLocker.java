@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,8 +121,8 @@ final class DependentLocker {
                 updated != null && write.assigned().has(updated) && write.rows().isById() ? updated : Set.of();
         View remembered = comparable.isEmpty() ? null : remembered(comparable);
         RowValues certain = certainKey();
-        if (remembered != null && isUnchanged(remembered, comparable)) {
-            lockIfOverwritten(certain, remembered.since);
+        if (remembered != null && isUnchanged(remembered.rows, comparable)) {
+            lockIfOverwritten(certain, remembered.since, proofOfKeeping(comparable));
         } else if (certain != null) {
             lockBeforeAndAfter(List.of(certain));
         } else {
@@ -158,10 +159,19 @@ final class DependentLocker {
         return row.has(keys.columns()) ? row : null;
     }
 
+    /** Returns a test of whether the update has found the values that it assigns to these columns, or null if only the store can tell. */
+    private @Nullable BooleanSupplier proofOfKeeping(Set<String> columns) {
+        return GuardLocker.proofOfSnapshot(context.session(), write) instanceof BooleanSupplier proof
+                        && write.entity() instanceof EntityRow entity
+                        && isUnchanged(List.of(entity.loaded(columns)), columns)
+                ? proof
+                : null;
+    }
+
     /** The update changes nothing that the role reads, unless it undoes another transaction's change. */
-    private void lockIfOverwritten(@Nullable RowValues certainKey, long since) {
+    private void lockIfOverwritten(@Nullable RowValues certainKey, long since, @Nullable BooleanSupplier isRuledOut) {
         if (certainKey == null || context.crossesTenants(dependency.role())) {
-            lockNewerOnConflict(since, marker());
+            lockNewerOnConflict(since, marker(), isRuledOut);
             return;
         }
         List<@Nullable Object> key = certainKey.get(keys().columns());
@@ -169,6 +179,7 @@ final class DependentLocker {
             onConflict(
                     List.of(entries.checkOf(context.session(), context.toId(dependency.role(), key), since)),
                     since,
+                    isRuledOut,
                     () -> lockBeforeAndAfter(List.of(certainKey)));
         }
     }
@@ -189,7 +200,7 @@ final class DependentLocker {
                 remembered(wanted), () -> new View(rows.read(wanted, selector), context.began()));
         if (mayBeRestored) {
             lockDeletedLinks(view);
-        } else if (comparable.isEmpty() || !isUnchanged(view, comparable)) {
+        } else if (comparable.isEmpty() || !isUnchanged(view.rows, comparable)) {
             lockBeforeAndAfter(view.rows);
         }
         // A concurrent insert locks no marker, and not always its own entry.
@@ -197,16 +208,16 @@ final class DependentLocker {
         if (mayMissInserts && dependency.isPerEntry() && dependency.role().kind() != Role.Kind.COLLECTION) {
             locks.lockPart(role, RoleLock.storedSince(view.since));
         } else {
-            lockNewerOnConflict(view.since, mayMissInserts ? role.marker() : marker());
+            lockNewerOnConflict(view.since, mayMissInserts ? role.marker() : marker(), null);
         }
         if (!pathChecks.isEmpty()) {
-            onConflict(pathChecks, 0, () -> locks.lockAll(role, ClearCause.CASCADE));
+            onConflict(pathChecks, 0, null, () -> locks.lockAll(role, ClearCause.CASCADE));
         }
     }
 
-    private boolean isUnchanged(View view, Set<String> columns) {
-        return view.rows.size() == 1
-                && columns.stream().allMatch(column -> view.rows.get(0).agrees(write.assigned(), column));
+    private boolean isUnchanged(List<RowValues> rows, Set<String> columns) {
+        return rows.size() == 1
+                && columns.stream().allMatch(column -> rows.get(0).agrees(write.assigned(), column));
     }
 
     /** Returns the only row as the session has read it, or null if it lacks one of the columns. */
@@ -337,6 +348,7 @@ final class DependentLocker {
                         new ConflictCheck(role, marker, links.since),
                         new ConflictCheck(role, role.marker(), links.since)),
                 links.since,
+                null,
                 () -> lockBeforeAndAfter(links.rows));
     }
 
@@ -346,11 +358,11 @@ final class DependentLocker {
     }
 
     /** Without the marker of a row, any write of the role counts as a conflict. */
-    private void lockNewerOnConflict(long since, Bytes marker) {
+    private void lockNewerOnConflict(long since, Bytes marker, @Nullable BooleanSupplier isRuledOut) {
         List<ConflictCheck> checks = !dependency.hasMarkers() || marker.equals(role.marker())
                 ? List.of(new ConflictCheck(role, null, since))
                 : List.of(new ConflictCheck(role, marker, since), new ConflictCheck(role, role.marker(), since));
-        onConflict(checks, since, () -> {
+        onConflict(checks, since, isRuledOut, () -> {
             if (movesToUnknownKey()) {
                 throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
             }
@@ -369,10 +381,14 @@ final class DependentLocker {
                                 && !write.rows().table().writersOf(column).isEmpty());
     }
 
-    private void onConflict(List<ConflictCheck> checks, long since, Runnable locking) {
+    /** @param isRuledOut may spare the checks after the statements; null if nothing can */
+    private void onConflict(
+            List<ConflictCheck> checks, long since, @Nullable BooleanSupplier isRuledOut, Runnable locking) {
         locks.discardFills(role); // the checks do not see the transaction's own writes
         if (isWatched()) {
             locking.run(); // plain SQL takes no locks
+        } else if (isRuledOut != null) {
+            locks.lockOnConflictUnless(isRuledOut, checks, role, since, () -> orClear(locking));
         } else {
             locks.lockOnConflict(checks, role, since, () -> orClear(locking));
         }

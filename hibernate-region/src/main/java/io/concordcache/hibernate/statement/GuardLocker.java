@@ -131,8 +131,7 @@ public final class GuardLocker {
         }
         lock(change.guardsIn(layout));
         if (change.type() != MutationType.INSERT && snapshotOf(entity) instanceof RowSnapshot snapshot) {
-            lockOnConflict(
-                    change, snapshot.since(), !snapshot.mayBeUncommitted() && isVersionChecked(write, entity, change));
+            lockOnConflict(change, snapshot.since(), proofOf(write, entity, snapshot));
         }
         return true;
     }
@@ -202,34 +201,52 @@ public final class GuardLocker {
                 && next.longValue() > expected.longValue();
     }
 
+    /**
+     * Returns a test of whether the row that a write finds is still that of its entity's snapshot, or null if nothing can tell. It must follow the statement.
+     *
+     * <p>A commit with checks cannot use an early lock. So if a version shows the ordinary writes, the near cache rules out the others.
+     */
+    static @Nullable BooleanSupplier proofOfSnapshot(SharedSessionContractImplementor session, RowWrite write) {
+        return write.entity() instanceof EntityRow entity
+                        && of(session, write.change().table()) instanceof GuardLocker locker
+                        && locker.snapshotOf(entity) instanceof RowSnapshot snapshot
+                ? locker.proofOf(write, entity, snapshot)
+                : null;
+    }
+
+    private @Nullable BooleanSupplier proofOf(RowWrite write, EntityRow entity, RowSnapshot snapshot) {
+        if (snapshot.mayBeUncommitted()
+                || !region.context().store().store().isClustered()
+                || !isVersionChecked(write, entity)) {
+            return null;
+        }
+        return () -> {
+            boolean isSpaceUnchanged = timestamps.isLocallyUnchangedSince(space(), snapshot.since());
+            return region.holdsLocallySince(layout.ofTable(Guard.UNVERSIONED), snapshot.since()) && isSpaceUnchanged;
+        };
+    }
+
     /** Returns whether the statement fails unless the row has the version of its snapshot. */
-    private boolean isVersionChecked(RowWrite write, EntityRow entity, RowChange change) {
-        return (change.raisesVersion() || write.type() == MutationType.DELETE)
+    private boolean isVersionChecked(RowWrite write, EntityRow entity) {
+        return (write.type() == MutationType.DELETE || raisesVersion(write, entity))
                 && layout.version() instanceof String column
                 && entity.expectedVersion() instanceof Number expected
                 && expected.equals(entity.loaded(Set.of(column)).values().get(column));
     }
 
-    /**
-     * Locks the wildcards if the row may have changed since its snapshot. No writer checks those, so one conflict does not cause the next.
-     *
-     * <p>A commit with checks cannot use an early lock. So if a version shows the ordinary writes, the near cache rules out the others.
-     */
-    private void lockOnConflict(RowChange change, long since, boolean isVersionChecked) {
+    private Bytes space() {
+        return KeyCodec.ofQuerySpace(Objects.requireNonNull(layout.table().sqlName()));
+    }
+
+    /** Locks the wildcards if the row may have changed since its snapshot. No writer checks those, so one conflict does not cause the next. */
+    private void lockOnConflict(RowChange change, long since, @Nullable BooleanSupplier proof) {
         List<ConflictCheck> checks = new ArrayList<>();
         layout.ofRow(change.before().values().get(layout.id()))
                 .forEach(guard -> checks.add(new ConflictCheck(role, guard.key(), since)));
-        Bytes space =
-                KeyCodec.ofQuerySpace(Objects.requireNonNull(layout.table().sqlName()));
+        Bytes space = space();
         checks.add(new ConflictCheck(RoleHandle.ofRegion(timestamps), space, since));
-        BooleanSupplier isRuledOut = () -> {
-            if (!isVersionChecked || !region.context().store().store().isClustered()) {
-                return false;
-            }
-            boolean isSpaceUnchanged = timestamps.isLocallyUnchangedSince(space, since);
-            return region.holdsLocallySince(layout.ofTable(Guard.UNVERSIONED), since) && isSpaceUnchanged;
-        };
-        locks.lockOnConflictUnless(isRuledOut, checks, role, () -> {
+        // A wildcard outdates guards of any age.
+        locks.lockOnConflictUnless(proof == null ? () -> false : proof, checks, role, 0, () -> {
             region.context().store().standing().fetchMarker(space); // a standing lock fails each check
             lock(change.ofUnknownRow(layout).guardsIn(layout));
         });

@@ -21,12 +21,13 @@ final class ConditionalLocks {
     private int count;
 
     private record Undecided(
-            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {}
+            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {}
 
-    /** Adds checks that {@link #decide} may find unnecessary. Any entry of the role is at risk. */
-    void addUnless(BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {
-        undecided.add(new Undecided(isRuledOut, checks, role, locking));
-        atRiskSince.put(role, 0L);
+    /** Adds checks that {@link #decide} may find unnecessary. */
+    void addUnless(
+            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
+        undecided.add(new Undecided(isRuledOut, checks, role, since, locking));
+        atRiskSince.merge(role, since, Math::min);
     }
 
     /**
@@ -36,7 +37,8 @@ final class ConditionalLocks {
      */
     void decide(boolean mayRuleOut) {
         for (Undecided each : undecided) {
-            if (!(mayRuleOut && each.isRuledOut.getAsBoolean()) && !add(each.checks, each.role, 0, each.locking)) {
+            if (!(mayRuleOut && each.isRuledOut.getAsBoolean())
+                    && !add(each.checks, each.role, each.since, each.locking)) {
                 each.locking.run();
             }
         }

@@ -462,13 +462,14 @@ public final class SessionLocks implements EarlyCommits.Writer {
     }
 
     /**
-     * As {@link #lockOnConflict}, for a session that {@linkplain #detectsConflicts detects conflicts}. Any entry of the role may be affected.
+     * As {@link #lockOnConflict}, for a session that {@linkplain #detectsConflicts detects conflicts}.
      *
      * @param isRuledOut is asked after all statements, and returns true if the checks are not needed
      */
     public void lockOnConflictUnless(
-            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, Runnable locking) {
-        conditional.addUnless(isRuledOut, checks, role, locking);
+            BooleanSupplier isRuledOut, List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
+        precautions.onLock();
+        conditional.addUnless(isRuledOut, checks, role, since, locking);
     }
 
     /** Keeps the commit from caching the written state of a role. */

@@ -60,6 +60,9 @@ class UnchangedVersionTest extends TicketFixture {
 
     @Test
     void anEditMovesTheRowBack() {
+        // On a client, this stores the guard from which later edits learn that no SQL has intervened.
+        writer.inTransaction(session -> session.find(Ticket.class, 1L).title = "y");
+        awaitHits();
         writer.inTransaction(session -> {
             Ticket ticket = session.find(Ticket.class, 1L);
             meanwhile("update Ticket set desk_id = 2 where id = 1");
