@@ -88,16 +88,12 @@ final class AutomaticQueries {
         Limit limit = execution.getQueryOptions().getLimit();
         int hash = Objects.hashCode(execution.getSession().getTenantIdentifier());
         if (limit != null) {
-            hash += scramble(limit.getFirstRowJpa()) + 31 * scramble(limit.getMaxRowsJpa());
+            hash += QueryAdmission.termOf(limit.getFirstRowJpa()) + 31 * QueryAdmission.termOf(limit.getMaxRowsJpa());
         }
         for (JdbcParameterBinding each : parameters.getBindings()) { // which have no order
-            hash += scramble(Arrays.deepHashCode(new Object[] {each.getBindValue()}));
+            hash += QueryAdmission.termOf(Arrays.deepHashCode(new Object[] {each.getBindValue()}));
         }
         return hash;
-    }
-
-    private static int scramble(int hash) {
-        return Integer.rotateLeft(hash * 0x9E3779B9, 15) * 0x85EBCA6B;
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has a lock mode for each alias

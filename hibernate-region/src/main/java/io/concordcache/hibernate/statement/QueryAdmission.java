@@ -64,6 +64,11 @@ final class QueryAdmission {
         return recurs && account.trialPhase >= (TRIAL_RATIO - 1) * TRIAL_LENGTH;
     }
 
+    /** Returns what a value adds to the hash of the arguments. With nearly linear terms, all numbers with the same sum would seem to recur. */
+    static int termOf(int hash) {
+        return (int) mix(1, hash);
+    }
+
     /** Records that the cache has answered an admitted execution. */
     void onHit(int statement) {
         Account account = accountOf(statement);

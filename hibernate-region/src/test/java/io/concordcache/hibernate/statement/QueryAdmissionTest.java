@@ -126,4 +126,17 @@ class QueryAdmissionTest {
         assertThat(other.run(100, () -> 1, 0, random).hits).isEqualTo(98);
         assertThat(statement.run(RUNS, skewed(keys, random), 0, random).hits).isGreaterThan(RUNS / 2);
     }
+
+    @Test
+    void differentPairsOfSmallNumbersDoNotRecur() {
+        QueryAdmission fresh = new QueryAdmission();
+        int admitted = 0;
+        for (int customer = 0; customer < 100; customer++) {
+            for (int order = 1_000; order < 1_100; order++) {
+                admitted += fresh.admits(1, QueryAdmission.termOf(customer) + QueryAdmission.termOf(order)) ? 1 : 0;
+            }
+        }
+
+        assertThat(admitted).isZero();
+    }
 }
