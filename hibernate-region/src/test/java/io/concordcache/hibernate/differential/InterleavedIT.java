@@ -37,6 +37,7 @@ class InterleavedIT {
         return List.of(
                 new Setup(Layout.SINGLE_NODE, Mode.PLAIN, 25),
                 new Setup(Layout.SINGLE_NODE, Mode.QUERY_CACHE, 10),
+                new Setup(Layout.CLIENTS, Mode.QUERY_CACHE, 5),
                 new Setup(Layout.SINGLE_NODE, Mode.BATCHES, 25),
                 new Setup(Layout.SINGLE_NODE, Mode.H2_SNAPSHOT, 10),
                 new Setup(Layout.MIXED_RELEASES, Mode.PLAIN, 15),
