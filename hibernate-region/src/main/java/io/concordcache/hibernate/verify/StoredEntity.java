@@ -20,27 +20,14 @@ final class StoredEntity implements StoredRows {
     private final EntityPersister entity;
     private final List<StoredPart> attributes;
     private final List<Table> tables;
-    private final boolean hasOnlyStableValues;
 
     StoredEntity(EntityPersister entity, EntityLayout layout, boolean withLazy) {
         this.entity = entity;
         attributes = IntStream.range(0, entity.getPropertyTypes().length)
                 .mapToObj(i -> !withLazy && isLazy(entity, i) ? StoredParts.IGNORED : partOf(entity, layout, i))
                 .toList();
-        hasOnlyStableValues = IntStream.range(0, attributes.size())
-                .allMatch(i -> !compares(i) || isStable(entity.getPropertyTypes()[i]));
         tables = tablesOf(
                 entity, attributes.stream().flatMap(StoredPart::columns).toList());
-    }
-
-    private static boolean isStable(Type type) {
-        return type.isAssociationType()
-                || (!type.isMutable() && !type.isComponentType() && Values.isWellKnownType(type.getReturnedClass()));
-    }
-
-    /** Returns whether the application can edit none of the compared values in place. */
-    boolean hasOnlyStableValues() {
-        return hasOnlyStableValues;
     }
 
     private static boolean isLazy(EntityPersister entity, int attribute) {

@@ -45,11 +45,6 @@ final class Values {
         return value instanceof String || value instanceof Number || IS_WELL_KNOWN.get(value.getClass());
     }
 
-    /** Returns whether all instances of a class are well known. */
-    static boolean isWellKnownType(Class<?> type) {
-        return IS_WELL_KNOWN.get(type);
-    }
-
     static Match compare(@Nullable Object cached, @Nullable Object loaded) {
         if (cached == null || loaded == null) {
             return Match.of(cached == null && loaded == null);

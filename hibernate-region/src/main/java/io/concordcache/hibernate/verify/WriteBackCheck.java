@@ -168,9 +168,6 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         Type[] types = entity.getPropertyTypes();
         boolean isConverted = conversion.converts(entity);
         @Nullable Object[] copies = attributes.clone();
-        if (!isConverted && stored.hasOnlyStableValues()) {
-            return copies;
-        }
         for (int i = 0; i < copies.length; i++) {
             Object value = copies[i];
             if (isConverted && stored.compares(i) && conversion.converts(entity, i)) {
