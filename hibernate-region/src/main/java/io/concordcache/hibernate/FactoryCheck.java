@@ -9,8 +9,10 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.ConnectionChanges;
 import io.concordcache.hibernate.write.WriteTranslator;
+import io.concordcache.raft.node.NodeRegistry;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Gives the database check access to the regions of a session factory. */
@@ -19,6 +21,9 @@ final class FactoryCheck implements CheckedCache {
     private final WriteTranslator translator;
     private final Supplier<List<BaseRegion>> regions;
     private final Runnable createQuerySpaces;
+
+    /** Cached methods learn of a foreign change only after its clear, because they would load from the regions again. */
+    private final AtomicBoolean hasForeignChange = new AtomicBoolean();
 
     FactoryCheck(
             RegionContext context,
@@ -42,10 +47,14 @@ final class FactoryCheck implements CheckedCache {
         if (stale.stream().anyMatch(BaseRegion::isTimestamps)) {
             createQuerySpaces.run();
         }
+        if (hasForeignChange.getAndSet(false)) {
+            NodeRegistry.databaseChanges(context.store().store()).report();
+        }
     }
 
     @Override
     public void onForeignChange() {
+        hasForeignChange.set(true);
         if (context.writeBackGuard() instanceof WriteBackGuard guard) {
             guard.distrustEarlierHits();
         }

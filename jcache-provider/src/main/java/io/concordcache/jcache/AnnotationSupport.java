@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.ConvertingKeys;
 import io.concordcache.jcache.operation.EntryCodec;
@@ -59,6 +60,14 @@ public final class AnnotationSupport {
     public static Object copyKey(ConcordCacheManager manager, String cacheName, Object key) {
         CacheComponents<?, ?> cache = manager.openCache(cacheName);
         return cache == null ? key : cache.codec.copyKey(key);
+    }
+
+    /** Makes the annotated methods of all instances ignore the present entries of the manager's application. During an outage, that is deferred. */
+    public static void discardResults(ConcordCacheManager manager) {
+        DefinitionPoller poller = DefinitionPoller.of(manager.node());
+        poller.add(manager);
+        NodeRegistry.databaseChanges(manager.store()).report();
+        poller.raiseFloors();
     }
 
     private ConcordCacheManager manager() {

@@ -87,9 +87,18 @@ final class DefinitionPoller {
         }
     }
 
-    /** Blocks if a rollback is not recorded yet, because this node may be the only one that has detected it. */
+    /** See {@link ResultFloors#raiseAll}. */
+    void raiseFloors() {
+        resultFloors.raiseAll(this::isUsable);
+    }
+
+    private synchronized boolean isUsable(CacheDefinition cache) {
+        return managers.stream().anyMatch(each -> each.ownership(cache.name()).admits(cache));
+    }
+
+    /** Blocks if a loss is not recorded yet, because this node may be the only one that has detected it. */
     void remove(ConcordCacheManager manager) {
-        resultFloors.raiseAll();
+        resultFloors.raiseAll(cache -> manager.ownership(cache.name()).admits(cache) || isUsable(cache));
         synchronized (this) {
             managers.remove(manager);
             if (managers.isEmpty()) {
@@ -104,7 +113,7 @@ final class DefinitionPoller {
             if (polls % POLLS_PER_LISTING == 0 || !isUnchanged()) {
                 poll();
             }
-            resultFloors.raiseAll();
+            raiseFloors();
         }
     }
 

@@ -26,7 +26,7 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
      *
      * @param newest the newest version that is known to precede any restore that the floor does not reflect
      */
-    private record Known(long floor, long rollbacks, long recoveries, long readNanos, AtomicLong newest) {}
+    private record Known(long floor, long losses, long recoveries, long readNanos, AtomicLong newest) {}
 
     private final CacheStore store;
     private final ResultFloors floors;
@@ -102,12 +102,12 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
         long floor = Amendment.resultFloor(inForce).version();
         Known last = known;
         if (floor > last.floor) {
-            known = new Known(floor, last.rollbacks, last.recoveries, last.readNanos, last.newest);
+            known = new Known(floor, last.losses, last.recoveries, last.readNanos, last.newest);
         }
     }
 
     private boolean hasLostWritesSince(Known last) {
-        return last.rollbacks != floors.rollbacks() || last.recoveries != floors.recoveries(isPartitioned);
+        return last.losses != floors.losses() || last.recoveries != floors.recoveries(isPartitioned);
     }
 
     private long floorFor(long version) {
@@ -133,7 +133,7 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
     /** @param version that of an entry that has been read */
     private long read(long version) {
         long began = System.nanoTime();
-        long rollbacks = floors.rollbacks();
+        long losses = floors.losses();
         long recoveries = floors.recoveries(isPartitioned);
         try {
             long newest = isPartitioned ? version : Math.max(version, store.lastStamp());
@@ -142,7 +142,7 @@ final class ResultFilter<K> implements ReadPath.HitListener<K> {
                 return version;
             }
             long floor = ReadDeadline.exempt(() -> floors.versionOf(cache));
-            known = new Known(floor, rollbacks, recoveries, began, new AtomicLong(newest));
+            known = new Known(floor, losses, recoveries, began, new AtomicLong(newest));
             return floor;
         } catch (StoreException e) {
             throw ExceptionTranslator.translate(e, name);

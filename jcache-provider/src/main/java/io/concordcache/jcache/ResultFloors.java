@@ -6,6 +6,8 @@ import io.concordcache.raft.core.value.Amendment;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
 import io.concordcache.raft.core.value.ResultFloor;
+import io.concordcache.raft.node.DatabaseChanges;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -13,31 +15,42 @@ import io.concordcache.raft.store.definition.ResultFloorChange;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the {@link ResultFloor} of each cache of a store after a rollback or a recovery, so that it also reaches the instances that cannot
- * detect the loss. All managers of a store share one instance. Thread-safe.
+ * Raises the {@link ResultFloor} of each cache of a store after a rollback, a recovery or one of the {@link DatabaseChanges}, so that it
+ * also reaches the instances that cannot detect the loss. All managers of a store share one instance. Thread-safe.
  */
 final class ResultFloors {
     private static final Logger LOG = LoggerFactory.getLogger(ResultFloors.class);
 
-    /** The floor that this node has set for a cache, also if the store has refused it, and the {@link #rollbacks} that it covers. */
-    private record Raised(long cacheId, long rollbacks, ResultFloor floor) {}
+    /** The floor that this node has set for a cache, also if the store has refused it, and the {@link #losses} that it covers. */
+    private record Raised(long cacheId, long losses, ResultFloor floor) {}
 
     private final CacheStore store;
+    private final DatabaseChanges databaseChanges;
     private final Map<String, Raised> raised = new ConcurrentHashMap<>();
 
-    /** The value of {@link #rollbacks} that the floors of all caches cover. */
+    /** The value of {@link #losses} that the floors of this node's applications cover. */
     private volatile long covered;
+
+    /** The value of {@link #rollbacks} that the floors of all caches cover. */
+    private volatile long coveredRollbacks;
 
     ResultFloors(CacheStore store) {
         this.store = store;
+        this.databaseChanges = NodeRegistry.databaseChanges(store);
     }
 
-    /** Returns a number that changes with each rollback that this node detects, of any shard. Does not block. */
-    long rollbacks() {
+    /** Returns a number that changes whenever this node detects that evictions are missing. Does not block. */
+    long losses() {
+        return rollbacks() + databaseChanges.count();
+    }
+
+    /** Counts those of all shards. */
+    private long rollbacks() {
         long sum = store.rollbacks();
         Map<Long, CacheStore> shards = store.addedShards();
         if (!shards.isEmpty()) {
@@ -60,25 +73,25 @@ final class ResultFloors {
         return sum;
     }
 
-    /** Returns the version of a cache's floor, after raising it if the store has lost writes since. Blocks and fails like a write. */
+    /** Returns the version of a cache's floor, after raising it if evictions were lost since. Blocks and fails like a write. */
     long versionOf(CacheInfo cache) {
-        long rollbacks = rollbacks();
+        long losses = losses();
         long recoveries = recoveries(cache.definition().isPartitioned());
         ResultFloor stored = Amendment.resultFloor(cache.definition());
         Raised own = raised.get(cache.definition().name());
-        if (own == null && rollbacks == covered && (stored.recoveries() == recoveries || stored.isRestoring())) {
+        if (own == null && losses == covered && (stored.recoveries() == recoveries || stored.isRestoring())) {
             return stored.version();
         }
-        Raised now = own != null && own.rollbacks == rollbacks && own.floor.recoveries() == recoveries
+        Raised now = own != null && own.losses == losses && own.floor.recoveries() == recoveries
                 ? own
-                : raise(cache, rollbacks, recoveries);
+                : raise(cache, losses, recoveries);
         return now.cacheId == cache.id() ? Math.max(stored.version(), now.floor.version()) : stored.version();
     }
 
-    private synchronized Raised raise(CacheInfo cache, long rollbacks, long recoveries) {
+    private synchronized Raised raise(CacheInfo cache, long losses, long recoveries) {
         String name = cache.definition().name();
         Raised meanwhile = raised.get(name);
-        if (meanwhile != null && meanwhile.rollbacks == rollbacks && meanwhile.floor.recoveries() == recoveries) {
+        if (meanwhile != null && meanwhile.losses == losses && meanwhile.floor.recoveries() == recoveries) {
             return meanwhile;
         }
         // A running load may have read a row before an eviction that is lost.
@@ -91,11 +104,11 @@ final class ResultFloors {
                 "rollback"));
         if (!isRecorded) {
             LOG.warn(
-                    "The store has lost writes, which this application cannot record in the cache '{}' without the role admin."
+                    "The store has lost writes or the database has changed, which this application cannot record in the cache '{}' without the role admin."
                             + " If annotated methods use the cache, clear it before other instances start",
                     name);
         }
-        Raised now = new Raised(cache.id(), rollbacks, floor);
+        Raised now = new Raised(cache.id(), losses, floor);
         raised.put(name, now);
         return now;
     }
@@ -127,10 +140,15 @@ final class ResultFloors {
         }
     }
 
-    /** After a rollback, raises the floors of all caches, also of those that are not open here. The next call makes up for a failure. */
-    void raiseAll() {
+    /**
+     * After a loss, raises the floors of all caches that it concerns, also of those that are not open here. The next call makes up for a failure.
+     *
+     * @param isOwn selects the caches of this node's applications, because a change of their database concerns no others
+     */
+    void raiseAll(Predicate<CacheDefinition> isOwn) {
+        long losses = losses();
         long rollbacks = rollbacks();
-        if (rollbacks == covered || store.outage() != null) {
+        if (losses == covered || store.outage() != null) {
             return;
         }
         try {
@@ -138,13 +156,15 @@ final class ResultFloors {
             for (CacheInfo cache : store.caches().stream()
                     .filter(each ->
                             CacheDefinition.mayHoldResults(each.definition().name()))
+                    .filter(each -> rollbacks != coveredRollbacks || isOwn.test(each.definition()))
                     .sorted(Comparator.comparing(each -> each.definition().isPartitioned()))
                     .toList()) {
                 var _ = versionOf(cache);
             }
-            covered = rollbacks;
+            covered = losses;
+            coveredRollbacks = rollbacks;
         } catch (StoreException e) {
-            LOG.debug("A rollback cannot be recorded now", e);
+            LOG.debug("A loss of evictions cannot be recorded now", e);
         }
     }
 }

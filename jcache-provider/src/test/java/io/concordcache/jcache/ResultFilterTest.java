@@ -3,12 +3,17 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.config.CacheOwnership;
+import io.concordcache.raft.core.ControlCommand;
+import io.concordcache.raft.core.value.Amendment;
+import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.ResultFloor;
 import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.definition.ResultFloorChange;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +61,27 @@ class ResultFilterTest {
 
         assertThat(loaded).isEqualTo("new");
         assertHitsAgain();
+    }
+
+    @Test
+    void aChangeOfTheDatabaseDiscardsOnlyTheResultsOfItsApplication() {
+        cache.put("k", "old");
+        assertThat(lookUp()).isEqualTo("old");
+        CacheDefinition plain = store.cache("c").definition();
+        for (String owner : List.of("", "other")) {
+            CacheDefinition named = new CacheDefinition(
+                    "of-" + owner, plain.expiry(), plain.maxEntries(), plain.maxBytes(), plain.attributes());
+            store.execute(
+                    new ControlCommand.CreateCache(CacheOwnership.of(owner).mark(named)));
+        }
+
+        AnnotationSupport.discardResults(manager);
+
+        assertThat(lookUp()).isNull();
+        assertThat(cache.get("k")).isEqualTo("old");
+        assertHitsAgain();
+        assertThat(Amendment.resultFloor(store.cache("of-").definition())).isNotEqualTo(ResultFloor.NONE);
+        assertThat(Amendment.resultFloor(store.cache("of-other").definition())).isEqualTo(ResultFloor.NONE);
     }
 
     /** An instance that starts after a rollback may read an entry before those that have detected it raise the floor. */

@@ -2,6 +2,7 @@ package io.concordcache.spring;
 
 import io.concordcache.spring.cache.CacheMeters;
 import io.concordcache.spring.cache.CachingPostProcessor;
+import io.concordcache.spring.cache.MigrationPostProcessor;
 import io.concordcache.spring.cache.ResultCapturePostProcessor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
@@ -40,6 +41,12 @@ public class ConcordCachingAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ResultCapturePostProcessor concordResultCapturePostProcessor() {
         return new ResultCapturePostProcessor();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static MigrationPostProcessor concordMigrationPostProcessor(ConfigurableListableBeanFactory beans) {
+        return new MigrationPostProcessor(beans);
     }
 
     /** Actuator's binder of cache meters, in Spring Boot 3 or 4. */

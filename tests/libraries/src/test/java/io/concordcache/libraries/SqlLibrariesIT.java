@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.table;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.jcache.ConcordCachingProvider;
@@ -32,6 +33,7 @@ import org.jooq.Field;
 import org.jooq.Query;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,9 +41,13 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -69,7 +75,22 @@ class SqlLibrariesIT {
         int get(long id);
     }
 
+    static class CachedPrices {
+        private final JdbcTemplate jdbc;
+
+        CachedPrices(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @org.springframework.cache.annotation.Cacheable("prices")
+        public int of(long id) {
+            return jdbc.queryForObject("select price from product where id = ?", Integer.class, id);
+        }
+    }
+
     @EnableAutoConfiguration
+    @EnableCaching
+    @Import(CachedPrices.class)
     static class Application {
         @Bean
         PersistenceManagedTypes entities() {
@@ -93,7 +114,8 @@ class SqlLibrariesIT {
     }
 
     /** @param afterMigration runs before the instance creates its session factory */
-    private ApplicationContext start(String url, String tool, int version, Runnable afterMigration) {
+    private ApplicationContext start(
+            String url, String tool, int version, Runnable afterMigration, String... arguments) {
         BeanPostProcessor hook = new BeanPostProcessor() {
             @Override
             public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -119,7 +141,7 @@ class SqlLibrariesIT {
                         "spring.liquibase.analytics-enabled=false",
                         "spring.liquibase.change-log=db/changelog/products.sql",
                         "spring.liquibase.label-filter=v1,v" + version)
-                .run());
+                .run(arguments));
         return instances.getFirst();
     }
 
@@ -172,6 +194,44 @@ class SqlLibrariesIT {
         ApplicationContext upgraded = start(url, tool, 2, () -> hits(reader, 2, 2000));
         awaitHit(upgraded, 1, price * 100);
         awaitHit(reader, 1, price * 100);
+    }
+
+    private static int cachedPrice(ApplicationContext instance) {
+        return instance.getBean(CachedPrices.class).of(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"H2, flyway", "H2, liquibase", "POSTGRESQL, flyway", "MARIADB, liquibase"})
+    void aMigrationDiscardsTheResultsOfMethodsButNoDirectPut(String product, String tool) throws IOException {
+        String url = createDatabase(product);
+        String onlySpring = "--concord.hibernate.enabled=false";
+        ApplicationContext running = start(url, tool, 1, () -> {}, onlySpring);
+        assertThat(cachedPrice(running)).isEqualTo(10);
+        running.getBean(CacheManager.class).getCache("prices").put("direct", "kept");
+        JdbcTemplate jdbc = running.getBean(JdbcTemplate.class);
+        jdbc.update("update product set price = 11 where id = 1");
+
+        assertThat(cachedPrice(start(url, tool, 1, () -> {}, onlySpring)))
+                .as("a hit after a start without migrations")
+                .isEqualTo(10);
+
+        ApplicationContext upgraded = start(url, tool, 2, () -> {}, onlySpring);
+        await().until(() -> cachedPrice(running) == 1100);
+        jdbc.update("update product set price = 12 where id = 1");
+        assertThat(cachedPrice(upgraded)).as("a hit").isEqualTo(1100);
+        assertThat(upgraded.getBean(CacheManager.class).getCache("prices").get("direct", String.class))
+                .isEqualTo("kept");
+    }
+
+    @Test
+    void theDatabaseCheckDiscardsTheResultsOfMethods() throws IOException {
+        String url = createDatabase("POSTGRESQL");
+        ApplicationContext running = start(url, "flyway", 1, () -> {});
+        assertThat(cachedPrice(running)).isEqualTo(10);
+
+        DatabaseServer.execute(url, "update product set price = 11", "delete from flyway_schema_history");
+
+        await().until(() -> cachedPrice(running) == 11);
     }
 
     /** Each sets the price of product 1. */

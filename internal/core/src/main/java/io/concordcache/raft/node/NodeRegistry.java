@@ -84,11 +84,22 @@ public final class NodeRegistry {
     }
 
     /** Returns whether a store is open here, and has settings that {@linkplain #canBePrivate keep other processes out}. */
-    @SuppressWarnings("ReferenceEquality") // one store
     public static boolean isConfinedToJvm(CacheStore store) {
+        return nodeOf(store) instanceof Node node && canBePrivate(node.settings);
+    }
+
+    /** Returns the instance that all users of a store share. A private store has no other users, so it gets a new one. */
+    public static DatabaseChanges databaseChanges(CacheStore store) {
+        return nodeOf(store) instanceof Node node ? node.databaseChanges : new DatabaseChanges();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one store
+    private static @Nullable Node nodeOf(CacheStore store) {
         synchronized (NODES) {
             return NODES.values().stream()
-                    .anyMatch(node -> canBePrivate(node.settings) && node.running != null && node.store() == store);
+                    .filter(node -> node.running != null && node.store() == store)
+                    .findAny()
+                    .orElse(null);
         }
     }
 
@@ -97,6 +108,7 @@ public final class NodeRegistry {
         private final StoreKey place;
         private final StoreSettings settings;
         private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+        private final DatabaseChanges databaseChanges = new DatabaseChanges();
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
         private volatile @Nullable Running running;
 
