@@ -7,19 +7,26 @@ import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.ObservedResolvers;
 import io.concordcache.transactions.TieredPools;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.aopalliance.aop.Advice;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AbstractBeanFactoryPointcutAdvisor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.jcache.interceptor.BeanFactoryJCacheOperationSourceAdvisor;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 import org.springframework.context.ApplicationListener;
@@ -33,7 +40,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Replaces Spring's JCache manager and its cache interceptors with subclasses, after Spring Boot and the application
- * have configured them. The application's own subclasses are reported instead. Thread-safe.
+ * have configured them. The application's own subclasses, and the interceptors of child contexts, get a guard in front of them or are reported. Thread-safe.
  */
 public final class CachingPostProcessor
         implements BeanPostProcessor,
@@ -96,6 +103,9 @@ public final class CachingPostProcessor
     public void onApplicationEvent(ApplicationContextEvent event) {
         if (event.getApplicationContext() instanceof ConfigurableApplicationContext context) {
             if (event instanceof ContextRefreshedEvent) {
+                if (!beans.equals(context.getBeanFactory())) {
+                    adoptChild(context.getBeanFactory());
+                }
                 guards.inspectAll(context.getBeanFactory(), this::adoptLate);
             } else if (event instanceof ContextClosedEvent && beans.equals(context.getBeanFactory())) {
                 pools.stopIdling(); // idle threads must not outlive an undeployed application
@@ -118,7 +128,7 @@ public final class CachingPostProcessor
         }
         if (used instanceof CacheAspectSupport own && !(used instanceof Guard)) {
             adopted.put(own, new DelegatingCacheInterceptor(own, collaborators)); // it is inspected after its advisor
-        } else {
+        } else if (!(used instanceof JCacheInterceptor)) {
             guards.inspect(used, name);
         }
         if (used instanceof BeanFactoryCacheOperationSourceAdvisor advisor
@@ -128,8 +138,58 @@ public final class CachingPostProcessor
             advisor.setAdvice(guard);
             guards.exempt(own);
         }
+        if (used instanceof BeanFactoryJCacheOperationSourceAdvisor advisor
+                && advisor.getAdvice() instanceof JCacheInterceptor own
+                && !(own instanceof Guard)) {
+            advisor.setAdvice(new DelegatingJCacheInterceptor(own, collaborators));
+            guards.exempt(own);
+        }
         transactions.observe(used);
         return used;
+    }
+
+    /** Lets the advisors of a child context call guards. No post-processor of its parent has seen its beans. */
+    private void adoptChild(ConfigurableListableBeanFactory child) {
+        Map<String, Object> singletons = new LinkedHashMap<>();
+        Stream.of(child.getSingletonNames()).forEach(name -> singletons.computeIfAbsent(name, child::getSingleton));
+        boolean hasGuards = false;
+        for (Object bean : singletons.values()) {
+            if (bean instanceof AbstractBeanFactoryPointcutAdvisor advisor
+                    && (bean instanceof BeanFactoryCacheOperationSourceAdvisor
+                            || bean instanceof BeanFactoryJCacheOperationSourceAdvisor)
+                    && delegatingTo(advisor.getAdvice(), child) instanceof Advice guard) {
+                guards.exempt(advisor.getAdvice());
+                advisor.setAdvice(guard);
+                hasGuards = true;
+            }
+        }
+        if (hasGuards) { // the additional advisor also makes a proxy forget its chains of interceptors
+            BeanPostProcessor capture = new ResultCapturePostProcessor();
+            singletons.forEach((name, bean) -> capture.postProcessAfterInitialization(bean, name));
+        }
+    }
+
+    /** Returns null if the interceptor of a child context needs no guard, or cannot have one. */
+    private @Nullable Advice delegatingTo(Advice advice, ConfigurableListableBeanFactory child) {
+        if (advice instanceof Guard) {
+            return null;
+        }
+        if (advice instanceof CacheInterceptor own) {
+            Advice guard = new DelegatingCacheInterceptor(own, collaborators.in(child));
+            return ObservedResolvers.isInstalled(own) ? guard : null;
+        }
+        if (advice instanceof JCacheInterceptor own) {
+            if (own.getCacheOperationSource() instanceof DefaultJCacheOperationSource source
+                    && Guard.canReplace(source)) {
+                GuardedJCacheOperationSource guarded = new GuardedJCacheOperationSource(
+                        source, child, errors.with(own::getErrorHandler), collaborators.wrapped());
+                guarded.afterSingletonsInstantiated();
+                own.setCacheOperationSource(guarded);
+                guards.exempt(source);
+            }
+            return new DelegatingJCacheInterceptor(own, collaborators);
+        }
+        return null;
     }
 
     /** An interceptor of a child context is not retained. */

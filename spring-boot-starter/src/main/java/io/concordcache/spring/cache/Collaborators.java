@@ -8,4 +8,9 @@ record Collaborators(
         ErrorPolicy errors,
         TransactionTracker transactions,
         ResultTypeRegistry resultTypes,
-        WrappedCaches wrapped) {}
+        WrappedCaches wrapped) {
+    /** Returns those for the interceptors of a child context, whose annotations may name its beans. */
+    Collaborators in(BeanFactory child) {
+        return new Collaborators(child, errors, transactions, resultTypes, wrapped);
+    }
+}

@@ -48,7 +48,7 @@ final class DelegatingCacheInterceptor extends GuardedCacheInterceptor {
     }
 
     /** Wraps what the method throws, and checked exceptions, but not the interceptor's own failures. */
-    private static @Nullable Object handle(
+    static @Nullable Object handle(
             MethodInterceptor interceptor, MethodInvocation invocation, CacheOperationInvoker locking) {
         AtomicReference<@Nullable Throwable> ofMethod = new AtomicReference<>();
         try {

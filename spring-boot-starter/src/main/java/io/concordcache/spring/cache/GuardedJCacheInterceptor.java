@@ -4,6 +4,7 @@ import io.concordcache.spring.compat.Guard;
 import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.Function;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.springframework.cache.jcache.interceptor.JCacheOperation;
 
 /** Spring's interceptor of JSR-107 annotations, which gives each call an {@link InvocationScope}. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
-final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard {
+class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard {
     private final TransactionTracker transactions;
     private final ResultTypeRegistry resultTypes;
 
@@ -29,6 +30,16 @@ final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard 
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
+        return guard(invoker, target, method, args, locking -> super.execute(locking, target, method, args));
+    }
+
+    /** Runs Spring's handling of a call, which must invoke the method through the invoker that it receives. */
+    final @Nullable Object guard(
+            CacheOperationInvoker invoker,
+            Object target,
+            Method method,
+            Object[] args,
+            Function<CacheOperationInvoker, @Nullable Object> handling) {
         InvocationScope scope =
                 new InvocationScope(transactions, method, target, null, new InvocationScope.Annotations() {
                     @Override
@@ -49,14 +60,10 @@ final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard 
                                 .anyMatch(type -> type.isInstance(failure));
                     }
                 });
-        return scope.run(() -> super.execute(
-                () -> {
-                    scope.lockAhead();
-                    return scope.invoke(invoker);
-                },
-                target,
-                method,
-                args));
+        return scope.run(() -> handling.apply(() -> {
+            scope.lockAhead();
+            return scope.invoke(invoker);
+        }));
     }
 
     private @Nullable JCacheOperation<?> operationOf(Object target, Method method) {

@@ -1,8 +1,10 @@
 package io.concordcache.spring.compat;
 
 import io.concordcache.jcache.ConcordCacheManager;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,7 +31,9 @@ public final class GuardReport {
     private static final String UNLOCKED =
             " outside a transaction an exception, an outage or a crash can leave an old value after a put or an eviction. ";
 
-    private final Set<Object> exempt = ConcurrentHashMap.newKeySet();
+    /** Weak, because a child context may close. */
+    private final Set<Object> exempt = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final Set<String> checkedCaches = ConcurrentHashMap.newKeySet();
     private volatile boolean hasOtherInterceptor;
 
@@ -104,9 +108,9 @@ public final class GuardReport {
         }
     }
 
-    /** Records that an interceptor is fully guarded, although it was not replaced. */
-    public void exempt(CacheAspectSupport interceptor) {
-        exempt.add(interceptor);
+    /** Records that an interceptor or operation source is fully guarded, although it was not replaced. */
+    public void exempt(Object bean) {
+        exempt.add(bean);
     }
 
     /** Reports a missing guard: what, its consequence, and the remedy. */

@@ -1,6 +1,7 @@
 package io.concordcache.spring.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.member.StoreRole;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
@@ -31,11 +34,13 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
+import org.springframework.cache.jcache.interceptor.JCacheOperationSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Set-ups that Concord cannot guard are reported, and still publish no uncommitted value. */
+/** Unusual set-ups are guarded, or else are reported and still publish no uncommitted value. */
 @Tag("slow")
 class MissingGuardsTest {
     @Configuration(proxyBeanMethods = false)
@@ -44,6 +49,17 @@ class MissingGuardsTest {
         @SuppressWarnings("serial")
         static CacheInterceptor cacheInterceptor(CacheOperationSource source) {
             CacheInterceptor own = new CacheInterceptor() {};
+            own.setCacheOperationSource(source);
+            return own;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class OwnJCacheInterceptor {
+        @Bean
+        @SuppressWarnings("serial")
+        static JCacheInterceptor jCacheInterceptor(JCacheOperationSource source) {
+            JCacheInterceptor own = new JCacheInterceptor() {};
             own.setCacheOperationSource(source);
             return own;
         }
@@ -111,6 +127,22 @@ class MissingGuardsTest {
                 .containsExactly("direct", "direct in JSR-107");
     }
 
+    private static void assertIsGuarded(ApplicationContext context) {
+        SpringMethods methods = context.getBean(SpringMethods.class);
+        for (BiConsumer<Object, Runnable> eviction :
+                List.<BiConsumer<Object, Runnable>>of(methods::evict, methods::evictUnlessForbidden)) {
+            String key = UUID.randomUUID().toString();
+            methods.get(key, () -> "old");
+            Runnable failing = () -> {
+                throw new IllegalStateException("the key has " + methods.get(key, () -> "no entry"));
+            };
+            assertThatThrownBy(() -> eviction.accept(key, failing)).hasMessage("the key has no entry");
+            assertThat(methods.get(key, () -> "new")).isEqualTo("new");
+            assertThat(methods.get(key, () -> "a miss")).isEqualTo("new");
+        }
+        assertOnlyDirectPutsSurviveARollback(context);
+    }
+
     @Test
     void theDefaultsPassTheStartupCheck() throws IOException {
         application(StoreRole.SINGLE_NODE).run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
@@ -118,15 +150,15 @@ class MissingGuardsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {OwnInterceptor.class, OwnManager.class, Decorating.class})
+    @ValueSource(classes = {OwnInterceptor.class, OwnJCacheInterceptor.class, OwnManager.class, Decorating.class})
     void theApplicationsOwnPartsAreGuarded(Class<?> own) throws IOException {
-        application(StoreRole.SINGLE_NODE, own).run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
+        application(StoreRole.SINGLE_NODE, own).run(MissingGuardsTest::assertIsGuarded);
 
         assertThat(warnings.messages()).isEmpty();
     }
 
     @Test
-    void theInterceptorsOfAChildContextAreReported() throws IOException {
+    void theInterceptorsOfAChildContextAreGuarded() throws IOException {
         application(StoreRole.SINGLE_NODE)
                 .run(parent -> new ApplicationContextRunner()
                         .withParent(parent)
@@ -134,8 +166,8 @@ class MissingGuardsTest {
                                 SpringRulesContract.Defaults.class,
                                 SpringRulesContract.TransactionsOutside.class,
                                 SpringMethods.class)
-                        .run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback));
-        assertThat(warnings.messages()).isNotEmpty().allMatch(each -> each.contains("Concord's auto-configuration"));
+                        .run(MissingGuardsTest::assertIsGuarded));
+        assertThat(warnings.messages()).isEmpty();
     }
 
     @Test
