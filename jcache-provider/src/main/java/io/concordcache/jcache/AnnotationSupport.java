@@ -78,21 +78,22 @@ public final class AnnotationSupport {
         return manager().declaredTypes(cache.getName()).contains(METHOD_RESULTS);
     }
 
-    /** Returns whether an annotated method may store objects of this class. */
-    boolean isResultClass(Class<?> type) {
-        return manager().declaredTypes(cache.getName()).stream()
+    /** See {@link io.concordcache.spi.CacheAccess#mayPassForResult}. */
+    boolean mayPassForResult(Object value) {
+        Class<?> type = value.getClass();
+        return !codec().marksAsResult(value) && manager().declaredTypes(cache.getName()).stream()
                 .map(declared -> declared instanceof ParameterizedType generic ? generic.getRawType() : declared)
                 .anyMatch(raw -> !(raw instanceof Class<?> plain)
                         || MethodType.methodType(plain).wrap().returnType().isAssignableFrom(type));
     }
 
-    /** Returns the keys whose values match. Does not count as an access. */
-    List<Bytes> keysWithValue(List<Bytes> keys, Predicate<Object> matches) {
+    /** Returns the keys whose values match, and are not marked as results. Does not count as an access. */
+    List<Bytes> keysWithUnmarkedValue(List<Bytes> keys, Predicate<Object> matches) {
         List<@Nullable Entry> entries = components.client.getAll(keys);
         List<Bytes> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);
-            Object value = entry == null ? null : components.codec.readValue(entry.value());
+            Object value = entry == null || ResultEnvelope.isIn(entry.value().unwrap()) ? null : components.codec.readValue(entry.value());
             if (value != null && matches.test(value)) {
                 found.add(keys.get(i));
             }

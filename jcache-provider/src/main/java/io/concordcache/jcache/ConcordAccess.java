@@ -129,8 +129,8 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
-    public boolean isResultClass(Class<?> type) {
-        return holdsMethodResults() && support.isResultClass(type);
+    public boolean mayPassForResult(Object value) {
+        return holdsMethodResults() && support.mayPassForResult(value);
     }
 
     @Override
@@ -173,7 +173,8 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
         if (unknown.isEmpty() || classes.isEmpty()) {
             return others;
         }
-        Set<Bytes> direct = Set.copyOf(support.keysWithValue(unknown, value -> classes.contains(value.getClass())));
+        Set<Bytes> direct =
+                Set.copyOf(support.keysWithUnmarkedValue(unknown, value -> classes.contains(value.getClass())));
         return others.stream().filter(key -> !direct.contains(key)).toList();
     }
 

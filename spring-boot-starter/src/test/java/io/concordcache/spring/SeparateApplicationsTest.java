@@ -9,6 +9,7 @@ import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.store.definition.Definitions;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.cache.configuration.MutableConfiguration;
@@ -128,6 +129,28 @@ class SeparateApplicationsTest {
                     assertThat(runs(shop)).isOne();
                     assertThatThrownBy(edit).hasMessage("after the change");
                     assertThat(runs(shop)).isEqualTo(2);
+                }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDirectPutOfAResultsClassDoesNotSpareAnotherInstancesResult(boolean clears) {
+        application("shop")
+                .withUserConfiguration(Editor.class)
+                .run(office -> application("shop").run(shop -> {
+                    Editor editor = office.getBean(Editor.class);
+                    Quotes.Quote direct = new Quotes.Quote("rice", BigDecimal.ONE);
+                    spring(office).getCache("quotes").put("own", direct);
+                    spring(shop).getCache("quotes").put("other", direct);
+                    assertThat(runs(shop)).isOne();
+                    assertThat(runs(shop)).isOne();
+
+                    assertThatThrownBy(clears ? () -> editor.editAll("tea") : () -> editor.edit("tea"))
+                            .hasMessage("after the change");
+
+                    assertThat(runs(shop)).isEqualTo(2);
+                    assertThat(spring(shop).getCache("quotes").get("other", Quotes.Quote.class))
+                            .isEqualTo(direct);
                 }));
     }
 

@@ -106,7 +106,7 @@ public abstract class CacheTarget {
         boolean isNewClass =
                 value != null && !isNullValue(value) && directPuts().addValueClass(value.getClass());
         hasDirectPuts = true;
-        if (isNewClass && value != null && access.isResultClass(value.getClass())) {
+        if (isNewClass && value != null && access.mayPassForResult(value)) {
             onAmbiguousClass(value.getClass());
         }
     }

@@ -184,8 +184,8 @@ public interface CacheAccess {
         return true;
     }
 
-    /** Returns whether an annotated method is known to store objects of this class. */
-    default boolean isResultClass(Class<?> type) {
+    /** Returns whether an annotated method is known to store objects of the value's class, in entries that look like direct puts. */
+    default boolean mayPassForResult(Object value) {
         return false;
     }
 

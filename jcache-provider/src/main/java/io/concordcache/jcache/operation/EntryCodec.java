@@ -233,9 +233,7 @@ public final class EntryCodec<K, V> {
 
     /** Marshals a value, and finds what a reader would miss. Returns null if it needs no check, or if {@link #value} rejects it. */
     public @Nullable EncodedValue encodeChecked(Object value) {
-        if ((ImmutableTypes.isLeaf(value) && !(value instanceof Enum))
-                || value instanceof byte[]
-                || !hasOwnValueFormat()) {
+        if (!marksAsResult(value)) {
             return null;
         }
         try {
@@ -244,6 +242,13 @@ public final class EntryCodec<K, V> {
         } catch (MarshalException e) {
             return null;
         }
+    }
+
+    /** Returns whether {@link #encodeChecked} gives such a value a form that no direct put has. */
+    public boolean marksAsResult(Object value) {
+        return (!ImmutableTypes.isLeaf(value) || value instanceof Enum)
+                && !(value instanceof byte[])
+                && hasOwnValueFormat();
     }
 
     /** An application's marshaller is trusted to lose nothing, and may store more than the fields of a value. */
