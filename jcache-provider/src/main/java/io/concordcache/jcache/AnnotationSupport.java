@@ -1,18 +1,19 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.ConvertingKeys;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.LoadObserver;
 import io.concordcache.jcache.operation.Refresher;
 import io.concordcache.jcache.operation.ResultReader;
+import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.marshal.result.ResultEnvelope;
+import io.concordcache.raft.node.NodeRegistry;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -81,10 +82,15 @@ public final class AnnotationSupport {
     /** See {@link io.concordcache.spi.CacheAccess#mayPassForResult}. */
     boolean mayPassForResult(Object value) {
         Class<?> type = value.getClass();
-        return !codec().marksAsResult(value) && manager().declaredTypes(cache.getName()).stream()
-                .map(declared -> declared instanceof ParameterizedType generic ? generic.getRawType() : declared)
-                .anyMatch(raw -> !(raw instanceof Class<?> plain)
-                        || MethodType.methodType(plain).wrap().returnType().isAssignableFrom(type));
+        return !codec().marksAsResult(value)
+                && manager().declaredTypes(cache.getName()).stream()
+                        .map(declared ->
+                                declared instanceof ParameterizedType generic ? generic.getRawType() : declared)
+                        .anyMatch(raw -> !(raw instanceof Class<?> plain)
+                                || MethodType.methodType(plain)
+                                        .wrap()
+                                        .returnType()
+                                        .isAssignableFrom(type));
     }
 
     /** Returns the keys whose values match, and are not marked as results. Does not count as an access. */
@@ -93,7 +99,9 @@ public final class AnnotationSupport {
         List<Bytes> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);
-            Object value = entry == null || ResultEnvelope.isIn(entry.value().unwrap()) ? null : components.codec.readValue(entry.value());
+            Object value = entry == null || ResultEnvelope.isIn(entry.value().unwrap())
+                    ? null
+                    : components.codec.readValue(entry.value());
             if (value != null && matches.test(value)) {
                 found.add(keys.get(i));
             }
@@ -309,6 +317,12 @@ public final class AnnotationSupport {
         }
         Predicate<Bytes> others = components.writes.convertingKeys().otherSpellings(List.of(key));
         return others == null ? removed : removed + update.removeAlso(others);
+    }
+
+    /** See {@link WritePath#unlessEqualKeyIsPresent}. */
+    public @Nullable Object unlessEqualKeyIsPresent(Object key, Supplier<@Nullable Object> putIfAbsent) {
+        cache.checkOpen(key);
+        return components.writes.unlessEqualKeyIsPresent(key, putIfAbsent);
     }
 
     /** See {@link ConvertingKeys#accept}. */

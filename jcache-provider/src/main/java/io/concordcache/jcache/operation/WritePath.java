@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.LoadCommand;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Outcome;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WritePath<K, V> {
     private static final int CHUNK = 10_000;
+    private static final Bytes SPELLINGS_LOCK = ClusterLoadLocks.lockName("spellings", Bytes.EMPTY);
 
     private final CacheClient client;
     private final EntryCodec<K, V> codec;
@@ -188,6 +191,31 @@ public final class WritePath<K, V> {
                 bytes,
                 seen -> seen == null || isUnreadable(seen.value()) ? put(null, stored, null) : null,
                 () -> writeThrough(key, value));
+    }
+
+    /**
+     * Returns the value of an equal key that has another encoding. If there is none, it runs a put that needs an absent key, and returns its
+     * result. For keys that have several encodings, only one such call runs at a time in the cluster.
+     */
+    public @Nullable Object unlessEqualKeyIsPresent(K key, Supplier<@Nullable Object> putIfAbsent) {
+        Predicate<Bytes> others = convertingKeys.otherSpellings(List.of(key));
+        if (others == null) {
+            return putIfAbsent.get();
+        }
+        long token = client.lock(SPELLINGS_LOCK).afterVersion();
+        try {
+            List<Bytes> equal = new ArrayList<>();
+            var _ = client.sweep(others, found -> equal.addAll(found) ? found.size() : 0);
+            for (Entry entry : client.getAll(equal)) {
+                V value = entry == null ? null : codec.readValue(entry.value());
+                if (value != null) {
+                    return value;
+                }
+            }
+            return putIfAbsent.get();
+        } finally {
+            client.unlock(SPELLINGS_LOCK, token);
+        }
     }
 
     private boolean isUnreadable(@Nullable Bytes value) {

@@ -382,7 +382,10 @@ final class SpringCache extends JCacheCache {
         cache.run(opened -> target.recordDirectValue(Providers.access(opened), value));
         AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
         var _ = transactions.coordinator().storeNow(transaction, target, key, () -> {
-            present.set(super.putIfAbsent(key, value));
+            Supplier<@Nullable Object> put = () ->
+                    super.putIfAbsent(key, value) instanceof ValueWrapper found ? toStoreValue(found.get()) : null;
+            present.set(toValueWrapper(cache.<@Nullable Object>call(
+                    opened -> new AnnotationSupport(opened).unlessEqualKeyIsPresent(key, put))));
             if (present.get() == null) {
                 cache.run(opened -> target.recordDirectPut(Providers.access(opened), key, value));
             }

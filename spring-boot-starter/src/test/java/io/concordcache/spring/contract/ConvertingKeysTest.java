@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
@@ -339,9 +340,17 @@ class ConvertingKeysTest {
 
     @ParameterizedTest
     @FieldSource("ROLES")
-    void putIfAbsentFillsOneFormUntilAnEqualKeyChanges(StoreRole role) {
+    void putIfAbsentSucceedsForOneFormUntilAnEqualKeyChanges(StoreRole role) {
         Subject subject = new Subject(role);
         subject.read(ANN, "read");
+        assertThat(subject.cache().putIfAbsent(LOWER_ANN, "first").get()).isEqualTo("read");
+        assertThat(subject.read(ANN, "a miss")).isEqualTo("read");
+        subject.evict(ANN);
+        List<CompletableFuture<Boolean>> puts = Stream.of("bob", "Bob", "bOb", "boB", "BOB")
+                .map(name -> CompletableFuture.supplyAsync(
+                        () -> subject.cache().putIfAbsent(new Email(name), name) == null, Thread::startVirtualThread))
+                .toList();
+        assertThat(puts).map(CompletableFuture::join).containsOnlyOnce(true);
         assertThat(subject.cache().putIfAbsent(LOWER_ANN, "first")).isNull();
         assertThat(subject.cache().putIfAbsent(LOWER_ANN, "second").get()).isEqualTo("first");
         subject.evict(ANN);
