@@ -10,6 +10,7 @@ import io.concordcache.transactions.Eviction;
 import io.concordcache.transactions.ExpectedChange;
 import io.concordcache.transactions.GuardedLoad;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -64,6 +65,10 @@ final class InvocationScope {
     private @Nullable ChangePredictor prediction;
     private @Nullable OffloadedLookup lastLookup;
     private volatile boolean hasReportedOutage;
+
+    /** Tells whether the method has read from a replica; null if it changes no cache. */
+    private volatile @Nullable Supplier<Duration> lag;
+
     private boolean hasPredicted;
     private boolean hasChanges;
     private boolean hasEarlyChanges;
@@ -242,6 +247,7 @@ final class InvocationScope {
         if (expected.isEmpty()) {
             return;
         }
+        lag = transactions.noticedLag(isAsynchronous()).watch(System.nanoTime());
         AnnotatedCall locking = call();
         AnnotatedCall.Work work = work();
         Runnable lock = () -> {
@@ -343,8 +349,14 @@ final class InvocationScope {
         return isInCall() ? null : transactions.current();
     }
 
-    /** Applies the put of an annotation. */
+    /** Applies the put of an annotation. A value from a replica may precede an earlier change of its key, so it only evicts. */
     void put(SpringCache cache, Object key, @Nullable Object value) {
+        if (lag instanceof Supplier<Duration> source
+                && !source.get().isZero()
+                && !cache.target().writesThrough()) {
+            evict(cache.target(), key);
+            return;
+        }
         CacheTransaction transaction = laterTransaction();
         if (transaction == null && writes == null && phase == Phase.BEFORE_METHOD) {
             hasEarlyChanges = true;

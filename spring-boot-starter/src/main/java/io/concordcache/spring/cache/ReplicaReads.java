@@ -59,6 +59,7 @@ final class ReplicaReads {
 
     void findPrimaries() {
         sources.findPrimaries();
+        sources.findUnroutedReplica();
     }
 
     /** Announces a cache manager. Its first load, which needs no annotation, may come too late to ask the connection that was read. */
@@ -133,6 +134,17 @@ final class ReplicaReads {
         long now = System.nanoTime();
         lastOnThreadNanos.set(now);
         lastNanos.updateAndGet(last -> now - last > 0 ? now : last);
+    }
+
+    /** Like {@link #watchThread}. Spring binds the connections of all data sources to a transaction, but outside one they cannot be seen. */
+    Supplier<Duration> watchLoad(long beganNanos) {
+        return sources.hasUnroutedReplica() && !TransactionSynchronizationManager.isSynchronizationActive()
+                ? () -> lag
+                : watchThread(beganNanos);
+    }
+
+    Supplier<Duration> watchAsynchronousLoad(long beganNanos) {
+        return sources.hasUnroutedReplica() ? () -> lag : watchAllThreads(beganNanos);
     }
 
     /** The {@link SourceLag} of a method that computes its result on the calling thread. */

@@ -9,6 +9,7 @@ import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -44,6 +45,11 @@ final class ReplicaSources {
             .<DataSource, Sample>build()
             .asMap();
 
+    /** The data sources below Spring's proxies; null once the application has started. */
+    private volatile @Nullable Set<DataSource> pools = new CopyOnWriteArraySet<>();
+
+    private volatile boolean hasUnroutedReplica;
+
     ReplicaSources(ReplicaSettings settings) {
         this.settings = settings;
     }
@@ -53,6 +59,8 @@ final class ReplicaSources {
         LazyConnectionDataSourceProxy lazy = unwrap(source, LazyConnectionDataSourceProxy.class);
         if (router != null) {
             routers.add(router);
+        } else if (pools instanceof Set<DataSource> starting) {
+            starting.add(poolOf(source));
         }
         if (lazy != null && LazyConnections.hasReadOnlyTarget(lazy)) {
             replicated.putIfAbsent(lazy, ReplicaDetector.withSharedAnswers());
@@ -72,6 +80,41 @@ final class ReplicaSources {
                 LOG.debug("The primary database is unknown until the first write", e);
             }
         });
+    }
+
+    /** Looks for a replica that the application uses without routing, if it has several pools or declares a lag. Blocks. */
+    void findUnroutedReplica() {
+        Set<DataSource> all = Objects.requireNonNullElse(pools, Set.of());
+        pools = null;
+        hasUnroutedReplica = routers.isEmpty()
+                && replicated.isEmpty()
+                && settings.lag().isPositive()
+                && (all.size() > 1 || settings.isExplicit())
+                && all.stream().anyMatch(this::reportsReplica);
+        if (hasUnroutedReplica) {
+            LOG.info(
+                    "A data source leads to a read replica, so concord.replica-lag applies to all cached methods outside transactions");
+        }
+    }
+
+    private boolean reportsReplica(DataSource pool) {
+        try (Connection connection = pool.getConnection()) {
+            return unrelatedServers.reportedRole(connection, ProbePoint.AFTER_BEGIN) == ServerRole.REPLICA;
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("A data source could not be inspected", e);
+            return settings.isExplicit();
+        }
+    }
+
+    boolean hasUnroutedReplica() {
+        return hasUnroutedReplica;
+    }
+
+    private static DataSource poolOf(DataSource source) {
+        DataSource plain = Objects.requireNonNull(withoutProxy(source));
+        return plain instanceof DelegatingDataSource outer && outer.getTargetDataSource() instanceof DataSource target
+                ? poolOf(target)
+                : plain;
     }
 
     /** Classifies a connection of the calling thread. */

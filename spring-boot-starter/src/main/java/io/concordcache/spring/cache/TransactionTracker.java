@@ -80,11 +80,19 @@ final class TransactionTracker {
     }
 
     SourceLag lag() {
-        return replicas == null ? SourceLag.NONE : replicas::watchThread;
+        return replicas == null ? SourceLag.NONE : replicas::watchLoad;
     }
 
     SourceLag asynchronousLag() {
-        return replicas == null ? SourceLag.NONE : replicas::watchAllThreads;
+        return replicas == null ? SourceLag.NONE : replicas::watchAsynchronousLoad;
+    }
+
+    /** Unlike the lag of a load, this assumes no reads that Concord cannot see. */
+    SourceLag noticedLag(boolean isAsynchronous) {
+        if (replicas == null) {
+            return SourceLag.NONE;
+        }
+        return isAsynchronous ? replicas::watchAllThreads : replicas::watchThread;
     }
 
     /** See {@link ReplicaReads#expectLoads}. */

@@ -156,8 +156,47 @@ class ReplicaTest {
         Bank.withJdbc(routing.of(primaryPool, replicaPool)).run(context -> {
             Bank bank = new Bank(context);
             assertNoneIsCached(bank, methods(bank, bank::select));
-            assertAllAreCached(bank, Map.of("primary", id -> bank.balances.get(id, () -> bank.select(id))), 70);
+            assertNoneIsCached(
+                    bank,
+                    Map.of(
+                            "put around", id -> bank.balances.put(id, () -> bank.read(() -> bank.select(id))),
+                            "put inside", id -> bank.read(() -> bank.balances.put(id, () -> bank.select(id)))));
+            assertAllAreCached(
+                    bank,
+                    Map.of(
+                            "primary", id -> bank.balances.get(id, () -> bank.select(id)),
+                            "put", id -> bank.balances.put(id, () -> bank.write(() -> bank.select(id)))),
+                    70);
         });
+    }
+
+    @Test
+    void aPoolOnAReplicaIsFoundWithoutATransaction() {
+        JdbcTemplate standby = new JdbcTemplate(replicaPool);
+        Bank.withJdbc(primaryPool)
+                .withBean(
+                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    Supplier<Integer> old =
+                            () -> standby.queryForObject("select min(balance) from account", Integer.class);
+                    assertNoneIsCached(
+                            bank,
+                            Map.of(
+                                    "plain", id -> bank.balances.get(id, old),
+                                    "async",
+                                            id -> bank.balances
+                                                    .getAsync(id, old)
+                                                    .join()));
+                    assertAllAreCached(
+                            bank,
+                            Map.of(
+                                    "transaction", id -> bank.read(() -> bank.balances.get(id, () -> bank.select(id))),
+                                    "put", id -> bank.balances.put(id, () -> bank.select(id))),
+                            70);
+                    bank.advanceStoreClock(120);
+                    assertThat(bank.balances.get(200, old)).isEqualTo(bank.balances.get(200, () -> -1));
+                });
     }
 
     @Test
