@@ -238,16 +238,9 @@ public final class AnnotatedCall {
         }
     }
 
-    /** Follows an exception of the method, on its thread. The entries come back if a rollback undoes all its writes. Never fails. */
+    /** Follows an exception of the method, on its thread. Never fails. */
     public synchronized void afterFailure(Throwable failure) {
-        boolean isCovered = !mayHaveCommitted && (enclosing != null || isRolledBack);
-        if (isCovered && hasChanges()) {
-            hasFailed = true;
-            dropEarlyValues();
-            precautions.undoOnRollback(holder());
-        } else {
-            afterInterruption();
-        }
+        invalidate(!mayHaveCommitted && (enclosing != null || isRolledBack));
         boolean mayAutoCommit = enclosing == null && !hasFailedTransaction;
         if (committing != null && DatabaseFailures.mayStillCommit(failure)) {
             coordinator.afterUnknownOutcome(committing);
@@ -266,10 +259,14 @@ public final class AnnotatedCall {
 
     /** Records that the method may have made any of its writes, but that its result is not known or not valid. Never fails. */
     public synchronized void afterInterruption() {
+        invalidate(false);
+    }
+
+    private void invalidate(boolean isCovered) {
         hasFailed = true;
         if (hasChanges()) {
             dropEarlyValues();
-            precautions.invalidate(holder());
+            precautions.invalidate(holder(), isCovered);
         }
     }
 
@@ -339,7 +336,7 @@ public final class AnnotatedCall {
             held.dropValues();
         }
         if (held != null && hasSilentRollback && !isRolledBack) {
-            held.rollBackTo(0); // other writes may have committed, so no entry comes back
+            held.rollBackTo(0);
         }
         return held == null ? null : held.complete(!isRolledBack);
     }

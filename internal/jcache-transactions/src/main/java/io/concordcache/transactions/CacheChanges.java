@@ -170,7 +170,7 @@ final class CacheChanges {
             if (key != null && !KeyConversions.wouldClear(target, access, key)) {
                 Object id = access.id(key);
                 saved.forget(id);
-                boolean mayBeUndone = isInTransaction || change.certainty() != ExpectedChange.Certainty.CERTAIN;
+                boolean mayBeUndone = change.certainty() != ExpectedChange.Certainty.CERTAIN;
                 if (keys.put(id, key) == null && removalOf(id) == null && mayBeUndone) {
                     toSave.add(id);
                 }
@@ -203,8 +203,8 @@ final class CacheChanges {
         startStamp = update.lockStamp();
     }
 
-    void markUnchanged(Object key, SavedEntries.When when) {
-        saved.markUnchanged(access.id(key), when);
+    void markUnchanged(Object key) {
+        saved.markUnchanged(access.id(key));
     }
 
     void dropValue(Object key) {
@@ -423,7 +423,7 @@ final class CacheChanges {
         if (isCommitted) {
             values.forEach((id, own) -> optionally(() -> fill(id, own)));
         }
-        saved.restore(isCommitted);
+        saved.restore();
         update.end(this::warnOfRejection);
         if (listenerFailure != null) {
             throw listenerFailure;

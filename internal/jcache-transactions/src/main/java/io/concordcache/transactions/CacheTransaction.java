@@ -289,9 +289,9 @@ public final class CacheTransaction {
     }
 
     /** Lets an entry that a precaution has removed come back at the end. Does nothing for all entries. */
-    void restore(CacheTarget target, @Nullable Object key, SavedEntries.When when) {
+    void restore(CacheTarget target, @Nullable Object key) {
         if (key != null) {
-            forChangesIn(target, changes -> changes.markUnchanged(key, when));
+            forChangesIn(target, changes -> changes.markUnchanged(key));
         }
     }
 

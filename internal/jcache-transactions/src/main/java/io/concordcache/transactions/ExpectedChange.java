@@ -13,7 +13,7 @@ public record ExpectedChange(
         CacheTarget target, @Nullable Object key, Certainty certainty, Consumer<RuntimeException> onFailure) {
     /** What is known about the change before the method runs. */
     public enum Certainty {
-        /** The entry is outdated unless the method's transaction rolls back. */
+        /** The entry is outdated once the method has run. */
         CERTAIN,
 
         /** The annotation names exceptions after which the entry is still right. */

@@ -14,7 +14,7 @@ final class Precautions {
     /** The changes whose entries may be results, and which are therefore locked. */
     private final List<ExpectedChange> locked = new ArrayList<>(0);
 
-    /** The changes that would remove all results. They are not locked as long as a rollback can undo the method. */
+    /** The changes that would remove all results. They are not locked while the method runs in a transaction. */
     private final List<ExpectedChange> postponed = new ArrayList<>(0);
 
     void add(ExpectedChange change) {
@@ -123,24 +123,22 @@ final class Precautions {
         locked.forEach(change -> holder.discardLoads(change.target(), change.key()));
     }
 
-    /** Follows a method that may have written anything. Never fails. */
-    void invalidate(CacheTransaction holder) {
+    /**
+     * Follows a method that may have written anything, even what no rollback undoes. Never fails.
+     *
+     * @param isCovered whether its database writes depend on the holder's commit. An unknown key then waits for that, so that not every exception
+     *     empties the cache.
+     */
+    void invalidate(CacheTransaction holder, boolean isCovered) {
+        List<ExpectedChange> waiting = postponed.stream()
+                .filter(change -> change.certainty() == Certainty.UNKNOWN_KEY && isCovered)
+                .toList();
+        waiting.forEach(change -> holder.reserveResultsAtCommit(change.target()));
+        postponed.removeAll(waiting);
         reservePostponed(holder);
-        invalidateWithoutLocks(holder);
-    }
-
-    private void invalidateWithoutLocks(CacheTransaction holder) {
         expected.stream()
                 .filter(change -> !change.target().hasSoftLocks())
                 .forEach(change -> holder.reserveResults(change.target(), change.key()));
-    }
-
-    /** Follows a method whose writes all depend on the holder's commit. Never fails. */
-    void undoOnRollback(CacheTransaction holder) {
-        postponed.forEach(change -> holder.reserveResultsAtCommit(change.target()));
-        postponed.clear();
-        invalidateWithoutLocks(holder);
-        locked.forEach(change -> holder.restore(change.target(), change.key(), SavedEntries.When.AFTER_ROLLBACK));
     }
 
     /** Follows a method that has changed nothing. */
@@ -157,7 +155,7 @@ final class Precautions {
                             || !other.target().equals(change.target())
                             || (other.key() != null && !other.key().equals(change.key())));
             if (isAlone && isUnneeded.test(change)) {
-                holder.restore(change.target(), change.key(), SavedEntries.When.ALWAYS);
+                holder.restore(change.target(), change.key());
             }
         }
     }

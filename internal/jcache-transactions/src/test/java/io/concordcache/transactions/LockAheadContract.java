@@ -102,32 +102,16 @@ public abstract class LockAheadContract extends FailureRulesContract {
         assertThat(read(key)).isEqualTo("alone");
     }
 
+    /** The change may survive the rollback, as a remote call does. */
     @Test
-    public void anEntrySurvivesTheRollbackOfAMethodThatThrows() {
-        for (Consumer<String> write : List.<Consumer<String>>of(
-                key -> methods.transactionalEvict(key, FAIL),
-                key -> methods.transactionalPut(key, "new", FAIL),
-                key -> methods.newTransaction(() -> methods.evict(key, FAIL)))) {
+    public void theRollbackOfAMethodThatThrowsLeavesNoOldValue() {
+        writers().forEach((name, write) -> {
             String key = cachedKey();
-            assertThatThrownBy(() -> write.accept(key)).hasMessage("no mail server");
-            assertThat(read(key)).isEqualTo("old");
-        }
-    }
-
-    @Test
-    public void aRollbackDoesNotBringBackWhatAnotherCommitHasOutdated() {
-        for (Consumer<String> commit : List.<Consumer<String>>of(
-                key -> methods.newTransaction(NOTHING),
-                key -> elsewhere(() -> methods.evict(key, NOTHING)),
-                key -> elsewhere(() -> methods.clear(NOTHING)))) {
-            String key = cachedKey();
-            assertThatThrownBy(() -> methods.transactionalEvict(key, () -> {
-                        commit.accept(key);
-                        FAIL.run();
-                    }))
-                    .hasMessage("no mail server");
-            assertIsReloaded(key, "after a commit");
-        }
+            assertThatThrownBy(() -> write.accept(key, FAIL)).hasMessage("no mail server");
+            if (!name.contains("key from the result")) {
+                assertIsReloaded(key, name);
+            }
+        });
     }
 
     @Test

@@ -39,7 +39,7 @@ class RuleCanaryTest {
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             aKeyIsLockedWhileItsMethodRuns | GuardedCacheInterceptor | scope.lockAhead(); | ;
-            aRollbackDoesNotBringBackWhatAnotherCommitHasOutdated | AnnotatedCall | !mayHaveCommitted && | true &&
+            theRollbackOfAMethodThatThrowsLeavesNoOldValue | Precautions | change.certainty() == Certainty.UNKNOWN_KEY && isCovered | isCovered
             aCommitWithoutTheResultLocksAllResults | Precautions | holder.reserveResultsAtCommit(change.target()) | {}
             anOlderCommitDoesNotOverwriteANewerOne | CacheChanges | put.stamp) | Long.MAX_VALUE - 1)
             aPutStoresAnEntityAsItsFlushLeavesIt | PendingValue | State.NONE : State.CURRENT | State.NONE : State.AS_RETURNED

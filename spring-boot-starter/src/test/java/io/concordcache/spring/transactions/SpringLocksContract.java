@@ -51,7 +51,6 @@ abstract class SpringLocksContract extends TransactionRulesContract {
             write.accept(NOTHING);
             assertThatThrownBy(() -> write.accept(FAIL)).hasMessage("no mail server");
         }
-        assertThatThrownBy(() -> methods.transactionalClear(FAIL)).hasMessage("no mail server");
 
         assertThat(read(bystander)).isEqualTo("old");
     }
@@ -186,15 +185,5 @@ abstract class SpringLocksContract extends TransactionRulesContract {
                 assertThat(count.apply(key, 3)).isEqualTo(3);
             });
         }
-    }
-
-    @Test
-    public void theRollbackOfAnInnerTransactionRestoresNoEntryOfTheOuterOne() {
-        String key = cachedKey();
-        methods.transactionalEvict(newKey(), () -> {
-            assertThatThrownBy(() -> methods.evict(key, FAIL)).hasMessage("no mail server");
-            methods.newTransaction(methods::setRollbackOnly);
-        });
-        assertIsReloaded(key, "committed");
     }
 }
