@@ -157,7 +157,8 @@ public final class AnnotatedCall {
             return;
         }
         CacheTransaction holder = transactionOfEarlyChange(target, key);
-        var _ = holder.evict(target, key, Eviction.ANY_TIME);
+        // The method's own loads are hidden and discarded, so those that a clear admits follow its writes.
+        var _ = holder.evict(target, key, key == null ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);
         if (!isInTransaction) {
             holder.spareLaterDirectPuts(target, key);
         }

@@ -321,7 +321,7 @@ final class CacheChanges {
         boolean mayBeStale = mayHaveEvictedEqualKey(load.key())
                 || (removal != null
                         && (removal.sequence > load.sequence()
-                                || (removal.key != null && removal.kind != Eviction.AFTER_WRITES)));
+                                || removal.kind != Eviction.AFTER_WRITES));
         if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
             return false;
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.springframework.cache.Cache;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ abstract class SpringLocksContract extends TransactionRulesContract {
     final SpringMethods spring() {
         return (SpringMethods) methods;
     }
+
+    abstract Cache prices();
 
     @Test
     public void aKeyFromTheResultLocksAllResultsWithoutATransaction() {
@@ -185,5 +188,26 @@ abstract class SpringLocksContract extends TransactionRulesContract {
                 assertThat(count.apply(key, 3)).isEqualTo(3);
             });
         }
+    }
+
+    @Test
+    public void aLoadAfterADirectClearIsNotCached() {
+        String key = cachedKey();
+        methods.newTransaction(() -> {
+            prices().clear();
+            assertThat(List.of(methods.get(key, () -> "old"), methods.get(key, () -> "new")))
+                    .containsExactly("old", "new");
+        });
+        assertIsReloaded(key, "the write has followed the load");
+    }
+
+    @Test
+    public void aLoadAfterAMethodWithAnEarlyClearIsCached() {
+        String key = cachedKey();
+        methods.newTransaction(() -> {
+            methods.transactionalClearEarly(NOTHING);
+            methods.get(key, () -> "new");
+        });
+        assertThat(read(key)).isEqualTo("new");
     }
 }

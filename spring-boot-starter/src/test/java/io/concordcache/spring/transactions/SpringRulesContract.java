@@ -113,7 +113,8 @@ abstract class SpringRulesContract extends SpringLocksContract {
         return all;
     }
 
-    private Cache prices() {
+    @Override
+    final Cache prices() {
         return caches.getCache("prices");
     }
 
