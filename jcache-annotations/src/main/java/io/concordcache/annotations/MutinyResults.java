@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.util.concurrent.CancellationException;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -52,7 +53,7 @@ final class MutinyResults {
                             return ended;
                         }
                         outcome.completeExceptionally(new CompletionException(
-                                failure == null ? new SingleFlight.AbandonedException() : failure));
+                                failure == null ? new SingleFlight.AbandonedException(new CancellationException()) : failure));
                         return ended.onFailure().recoverWithNull();
                     });
         });
@@ -121,7 +122,7 @@ final class MutinyResults {
                             failure -> outcome.completeExceptionally(new CompletionException(failure)));
             var _ = cancelled.thenRun(() -> {
                 upstream.cancel();
-                outcome.completeExceptionally(new SingleFlight.AbandonedException());
+                outcome.completeExceptionally(new SingleFlight.AbandonedException(new CancellationException()));
             });
             return outcome;
         }

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.util.concurrent.CancellationException;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
@@ -37,6 +38,13 @@ final class SingleFlight {
      */
     static final class AbandonedException extends Exception {
         private static final long serialVersionUID = 1;
+
+        AbandonedException() {}
+
+        /** For work that has begun, and may continue. */
+        AbandonedException(CancellationException cause) {
+            super(cause);
+        }
     }
 
     /**

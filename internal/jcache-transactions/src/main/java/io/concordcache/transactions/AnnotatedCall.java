@@ -253,7 +253,7 @@ public final class AnnotatedCall {
     /** Follows the failure of an asynchronous result. Never fails. */
     public synchronized void afterLateFailure(Throwable failure) {
         afterInterruption();
-        if (enclosing == null && DatabaseFailures.mayStillCommit(failure)) {
+        if (DatabaseFailures.mayStillRun(failure)) {
             afterUnknownOutcome();
         }
     }

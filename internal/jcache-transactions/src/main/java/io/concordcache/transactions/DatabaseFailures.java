@@ -20,7 +20,15 @@ public final class DatabaseFailures {
     private static final Set<String> REFUSALS =
             Set.of("java.sql.SQLException", "jakarta.persistence.RollbackException");
 
+    private static final Set<String> UNFINISHED =
+            Set.of("java.util.concurrent.CancellationException", "java.util.concurrent.TimeoutException");
+
     private DatabaseFailures() {}
+
+    /** Returns whether the work behind an asynchronous result may continue, although the result has ended with this exception. */
+    static boolean mayStillRun(Throwable failure) {
+        return contains(related(failure), UNFINISHED) || mayStillCommit(failure);
+    }
 
     /** Returns whether the database may still commit what has failed with this exception. */
     static boolean isOutcomeUnknown(Throwable failure) {

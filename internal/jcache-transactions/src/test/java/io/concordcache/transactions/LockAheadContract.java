@@ -3,6 +3,8 @@ package io.concordcache.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CancellationException;
 import io.concordcache.raft.member.StoreRole;
 import java.sql.SQLException;
 import java.util.List;
@@ -133,8 +135,7 @@ public abstract class LockAheadContract extends FailureRulesContract {
         for (Consumer<Runnable> caller : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
             for (Consumer<CompletableFuture<Object>> end : List.<Consumer<CompletableFuture<Object>>>of(
                     work -> work.complete("done"),
-                    work -> work.completeExceptionally(new SQLException("duplicate key", "23505")),
-                    work -> work.cancel(false))) {
+                    work -> work.completeExceptionally(new SQLException("duplicate key", "23505")))) {
                 String key = cachedKey();
                 CompletableFuture<Object> work = new CompletableFuture<>();
                 caller.accept(() -> methods.evictLater(key, () -> work));
@@ -142,6 +143,19 @@ public abstract class LockAheadContract extends FailureRulesContract {
 
                 end.accept(work);
                 assertIsReloaded(key, "ended");
+            }
+        }
+    }
+
+    @Test
+    public void aFutureThatEndsBeforeItsWorkLeavesTheKeyLocked() {
+        for (Consumer<Runnable> caller : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+            for (Exception end : List.of(new CancellationException(), new TimeoutException())) {
+                String key = cachedKey();
+                CompletableFuture<Object> work = new CompletableFuture<>();
+                caller.accept(() -> methods.evictLater(key, () -> work));
+                work.completeExceptionally(end);
+                assertIsLocked(key, end.toString());
             }
         }
     }

@@ -188,16 +188,19 @@ class MutinyTest {
         }
 
         @Test
-        void aCancelledChangeRemovesTheKey() {
+        void aCancelledChangeLeavesTheKeyLocked() {
             read("old");
             methods.put(key, "put", this::pending).subscribe().with(value -> {}).cancel();
             assertThat(work).isCancelled();
-            assertThat(read("new")).isEqualTo("new");
+            assertThat(List.of(read("before its work"), read("new"))).containsExactly("before its work", "new");
+
+            key += " of a Multi";
+            read("old");
             methods.removeMany(key, () -> Multi.createFrom().nothing())
                     .subscribe()
                     .with(value -> {})
                     .cancel();
-            assertThat(read("newer")).isEqualTo("newer");
+            assertThat(List.of(read("before its work"), read("new"))).containsExactly("before its work", "new");
         }
 
         @Test

@@ -14,7 +14,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -117,15 +116,16 @@ abstract class SpringLocksContract extends TransactionRulesContract {
                 runs.add(new CompletableFuture<>());
                 return runs.getLast();
             })));
-            for (Consumer<Disposable> end : List.<Consumer<Disposable>>of(
-                    subscription -> runs.getLast().completeExceptionally(new IllegalStateException()),
-                    subscription -> runs.getLast().complete("done"),
-                    Disposable::dispose)) {
-                Disposable subscription = result.subscribe(value -> {}, failure -> {});
+            for (Runnable end : List.<Runnable>of(
+                    () -> runs.getLast().completeExceptionally(new IllegalStateException()),
+                    () -> runs.getLast().complete("done"))) {
+                result.subscribe(value -> {}, failure -> {});
                 assertIsLocked(key, "subscribed");
-                end.accept(subscription);
+                end.run();
                 assertIsReloaded(key, "ended");
             }
+            result.subscribe().dispose();
+            assertIsLocked(key, "the work may outlast its cancellation");
         }
     }
 

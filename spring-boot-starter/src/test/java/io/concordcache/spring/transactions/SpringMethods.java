@@ -223,13 +223,6 @@ public class SpringMethods implements AnnotatedMethods {
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     public void overloaded() {}
 
-    @CacheEvict(
-            cacheNames = {"pages", "prices"},
-            key = "#p0")
-    public Flux<Integer> evictBothReactively(String key) {
-        return Flux.just(1, 2).hide();
-    }
-
     @Override
     public void failCommit(SQLException failure) {
         atCommit(() -> {

@@ -315,14 +315,6 @@ abstract class SpringRulesContract extends SpringLocksContract {
     }
 
     @Test
-    public void aCancelledFluxReleasesItsLocks() {
-        String key = newKey();
-        spring.evictBothReactively(key).blockFirst();
-
-        assertThat(List.of(read(key, "new"), read(key))).containsOnly("new");
-    }
-
-    @Test
     public void aSoftLockDoesNotSerializeSynchronizedCallers() {
         String key = newKey();
         AtomicInteger running = new AtomicInteger();
