@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.CommitFailures;
+import io.concordcache.raft.jdbc.NarayanaCommits;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -80,6 +81,11 @@ public final class ConcordSupport implements ProviderSupport {
     @Override
     public boolean isCommitOutcomeUnknown(Throwable failure) {
         return hasJdbc() && CommitFailures.isOutcomeUnknown(failure);
+    }
+
+    @Override
+    public boolean hasUnansweredCommit(Object part) {
+        return hasJdbc() && NarayanaCommits.isOutcomeUnknown(part);
     }
 
     @Override

@@ -24,6 +24,11 @@ public final class Providers {
         return CONCORD == null ? _ -> Duration.ZERO : CONCORD.replicaLag();
     }
 
+    /** See {@link ProviderSupport#hasUnansweredCommit}. No other provider can keep a key locked. */
+    public static boolean hasUnansweredCommit(Object part) {
+        return CONCORD != null && CONCORD.hasUnansweredCommit(part);
+    }
+
     /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */
     public static CacheAccess access(Cache<?, ?> cache) {
         @SuppressWarnings("unchecked") // the cache checks its keys and values

@@ -46,4 +46,11 @@ public interface ProviderSupport {
 
     /** Returns whether the database may still commit what has failed with this exception of JDBC. */
     boolean isCommitOutcomeUnknown(Throwable failure);
+
+    /**
+     * Returns whether a resource has not answered the JTA commit that this thread is completing, whatever status its manager reports.
+     *
+     * @param part any object of the transaction manager, for its class loader
+     */
+    boolean hasUnansweredCommit(Object part);
 }

@@ -1,6 +1,7 @@
 package io.concordcache.annotations.cdi;
 
 import io.concordcache.annotations.Transactions;
+import io.concordcache.transactions.Providers;
 import jakarta.enterprise.inject.Instance;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
@@ -90,10 +91,12 @@ final class JtaTransactions implements Transactions {
 
     @Override
     public void afterUnknownOutcome(Runnable action) {
+        Object key = current();
         var _ = register(() -> {}, status -> {
             if (status == Status.STATUS_UNKNOWN
                     || status == Status.STATUS_PREPARED
-                    || status == Status.STATUS_COMMITTING) {
+                    || status == Status.STATUS_COMMITTING
+                    || (key != null && Providers.hasUnansweredCommit(key))) {
                 action.run();
             }
         });

@@ -8,6 +8,8 @@ import io.concordcache.raft.member.StoreRole;
 import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.TransactionRulesContract;
 import jakarta.enterprise.inject.se.SeContainer;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.UserTransaction;
 import javax.transaction.xa.XAException;
 import org.jboss.weld.environment.se.Weld;
 import org.junit.jupiter.api.Nested;
@@ -55,6 +57,16 @@ class JtaRulesTest {
                         .isNotNull();
                 assertIsLocked(key, "XA code " + code);
             }
+        }
+
+        @Test
+        void anUnansweredCommitOfAUserTransactionLeavesTheKeyLocked() throws Exception {
+            UserTransaction transaction = com.arjuna.ats.jta.UserTransaction.userTransaction();
+            String key = cachedKey();
+            transaction.begin();
+            methods.evict(key, () -> methods.failCommit(lostConnection()));
+            assertThatThrownBy(transaction::commit).isInstanceOf(RollbackException.class);
+            assertIsLocked(key, "reported as a rollback");
         }
     }
 
