@@ -1,12 +1,12 @@
 package io.concordcache.annotations;
 
-import java.util.concurrent.CancellationException;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -53,7 +53,9 @@ final class MutinyResults {
                             return ended;
                         }
                         outcome.completeExceptionally(new CompletionException(
-                                failure == null ? new SingleFlight.AbandonedException(new CancellationException()) : failure));
+                                failure == null
+                                        ? new SingleFlight.AbandonedException(new CancellationException())
+                                        : failure));
                         return ended.onFailure().recoverWithNull();
                     });
         });

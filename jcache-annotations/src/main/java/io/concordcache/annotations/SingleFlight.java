@@ -1,6 +1,5 @@
 package io.concordcache.annotations;
 
-import java.util.concurrent.CancellationException;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
@@ -9,6 +8,7 @@ import io.concordcache.transactions.SharedResult;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

@@ -109,7 +109,10 @@ public final class AnnotatedCall {
      */
     public synchronized @Nullable CacheTransaction transactionOfPut(CacheTarget target) {
         CacheTransaction held = own;
-        if (enclosing != null || held == null || isRolledBack() || (target.hasSoftLocks() && !target.writesThrough())) {
+        if (enclosing != null
+                || held == null
+                || isRolledBack()
+                || (target.hasSoftLocks() && (hasUnorderedValues || !target.writesThrough()))) {
             return transaction();
         }
         CacheTransaction part = withoutDatabase();

@@ -319,9 +319,7 @@ final class CacheChanges {
         Removal removal = removalOf(load.id());
         Value own = values.get(load.id());
         boolean mayBeStale = mayHaveEvictedEqualKey(load.key())
-                || (removal != null
-                        && (removal.sequence > load.sequence()
-                                || removal.kind != Eviction.AFTER_WRITES));
+                || (removal != null && (removal.sequence > load.sequence() || removal.kind != Eviction.AFTER_WRITES));
         if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
             return false;
         }

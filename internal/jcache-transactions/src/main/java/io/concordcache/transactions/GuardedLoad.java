@@ -59,6 +59,9 @@ public final class GuardedLoad {
             SourceLag lag) {
         private long sourceStamp(@Nullable ReadMark since) {
             long stamp = transaction == null ? access.stamp(since, Duration.ZERO) : transaction.sourceStamp(access);
+            if (transaction != null && since != null) { // a publisher may be older than its subscriber's transaction
+                stamp = Math.min(stamp, access.stamp(since, Duration.ZERO));
+            }
             ReadMark context = target.persistenceContextMark();
             return context == null ? stamp : Math.min(stamp, access.stamp(context, Duration.ZERO));
         }

@@ -19,6 +19,7 @@ public final class TransactionCoordinator {
 
     private final PersistenceContexts contexts;
     private final Set<CacheManager> managers = new CopyOnWriteArraySet<>();
+    private final UnboundTransactions unbound = new UnboundTransactions();
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application
     private final ThreadLocal<@Nullable Frame> running = new ThreadLocal<>();
@@ -32,6 +33,10 @@ public final class TransactionCoordinator {
         if (managers.add(manager)) {
             managers.removeIf(CacheManager::isClosed);
         }
+    }
+
+    public UnboundTransactions unbound() {
+        return unbound;
     }
 
     public ReadMark mark() {

@@ -3,6 +3,7 @@ package io.concordcache.spring.cache;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import reactor.util.context.ContextView;
 
 /** How a method delivers an asynchronous result, and how that result passes through Spring's interceptor. Immutable. */
 interface AsyncType {
@@ -26,6 +27,9 @@ interface AsyncType {
 
         /** Counts a subscription or a pending future, during which the call's keys stay locked. */
         Work beginWork();
+
+        /** Makes the call's locks and loads wait for the transaction of a subscriber, if it has one. Follows {@link #beginWork}. */
+        void join(ContextView subscriber);
 
         /** Completes after the writes so far, or with their first failure. */
         CompletableFuture<Void> drain();

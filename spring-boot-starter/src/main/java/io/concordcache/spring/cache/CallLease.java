@@ -26,6 +26,11 @@ final class CallLease {
         return wasIdle ? this::reconcile : null;
     }
 
+    /** See {@link AnnotatedCall#distrustValues}. */
+    void distrustValues() {
+        call.distrustValues();
+    }
+
     /** Follows a piece of work, with its failure if there is one. */
     void end(@Nullable Throwable failure) {
         if (failure != null) {

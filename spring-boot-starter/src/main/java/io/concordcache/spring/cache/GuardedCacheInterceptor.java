@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.spring.compat.AnnotationPuts;
 import io.concordcache.spring.compat.Guard;
+import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -38,6 +39,7 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
+    private final @Nullable ReactiveTransactions reactive;
     private final ResultTypeRegistry resultTypes;
     private final WrappedCaches wrapped;
     private final AsyncTypes asyncTypes = new AsyncTypes();
@@ -46,6 +48,9 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     /** Takes the place of an interceptor that is not initialized yet. */
     GuardedCacheInterceptor(CacheAspectSupport original, Collaborators collaborators) {
         this.transactions = collaborators.transactions();
+        this.reactive = SpringCheck.HAS_TRANSACTIONS && EventLoops.HAS_REACTOR
+                ? new ReactiveTransactions(transactions.coordinator())
+                : null;
         this.resultTypes = collaborators.resultTypes();
         this.wrapped = collaborators.wrapped();
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
@@ -98,7 +103,7 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
             Method method,
             Object[] args,
             Function<CacheOperationInvoker, @Nullable Object> handling) {
-        InvocationWrites invocation = new InvocationWrites(asyncTypes.of(method));
+        InvocationWrites invocation = new InvocationWrites(asyncTypes.of(method), reactive);
         InvocationScope scope =
                 new InvocationScope(transactions, method, target, invocation, new Operations(target, method, args));
         CacheOperationInvoker locking = () -> {

@@ -52,6 +52,9 @@ final class InvocationCacheView implements Cache {
     /** The transaction in which an asynchronous load was called. */
     private final @Nullable CacheTransaction callerTransaction;
 
+    /** When an asynchronous load was called. */
+    private final @Nullable ReadMark began;
+
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
 
@@ -74,11 +77,13 @@ final class InvocationCacheView implements Cache {
         if (invocation != null
                 && invocation.isAsynchronous()
                 && kind == Kind.LOAD) { // Spring may look into the first of several caches only
-            ReadMark began = cache.mark();
+            ReadMark mark = cache.mark();
             CacheTransaction transaction = cache.transaction();
-            load = key -> cache.loadAsync(key, transaction, began);
+            load = key -> cache.loadAsync(key, transaction, mark);
+            began = mark;
             callerTransaction = transaction;
         } else {
+            began = null;
             callerTransaction = null;
         }
     }
@@ -201,7 +206,7 @@ final class InvocationCacheView implements Cache {
     }
 
     private boolean isRolledBack() {
-        return scope != null && scope.isRolledBack();
+        return (scope != null && scope.isRolledBack()) || (invocation != null && invocation.mayBeRolledBack());
     }
 
     private @Nullable ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
@@ -351,14 +356,27 @@ final class InvocationCacheView implements Cache {
     private void store(Object key, @Nullable Object value) {
         Function<Object, GuardedLoad> begun = load;
         try {
-            if (begun != null && !isRolledBack()) {
-                cache.store(begun.apply(key), value);
+            if (begun != null
+                    && !isRolledBack()
+                    && inSubscriberTransaction(begun.apply(key)) instanceof GuardedLoad guarded) {
+                cache.store(guarded, value);
             }
         } catch (RuntimeException e) {
             if (!tolerates(e, key)) {
                 throw e;
             }
         }
+    }
+
+    /** Returns null if the result may come from any of several transactions. */
+    private @Nullable GuardedLoad inSubscriberTransaction(GuardedLoad ofCall) {
+        List<CacheTransaction> around = invocation == null ? List.of() : invocation.subscriberTransactions();
+        if (around.isEmpty()) {
+            return ofCall;
+        }
+        return around.size() == 1 && callerTransaction == null
+                ? cache.loadAsync(ofCall.key(), around.getFirst(), began)
+                : null;
     }
 
     @Override

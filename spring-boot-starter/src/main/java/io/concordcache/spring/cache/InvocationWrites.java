@@ -2,6 +2,8 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.spring.cache.AsyncType.Lookup;
 import io.concordcache.transactions.AnnotatedCall;
+import io.concordcache.transactions.CacheTransaction;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
+import reactor.util.context.ContextView;
 
 /**
  * Tracks the cache writes of one call of an annotated method. Spring stops at the first write that throws, which would
@@ -28,6 +31,9 @@ final class InvocationWrites implements AsyncType.PendingWrites {
 
     /** Null for a method that returns a plain value. */
     private final @Nullable AsyncType type;
+
+    /** Null if no reactive transaction can concern the result. */
+    private final ReactiveTransactions.@Nullable Subscribers subscribers;
 
     /** Set by the calling thread before the call continues on another. */
     private Lookup lookup = Lookup.IMMEDIATE;
@@ -53,8 +59,9 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     private volatile boolean hasQueuedEarlyWrite;
     private volatile boolean hasReturned;
 
-    InvocationWrites(@Nullable AsyncType type) {
+    InvocationWrites(@Nullable AsyncType type, @Nullable ReactiveTransactions reactive) {
         this.type = type;
+        this.subscribers = type == null || reactive == null ? null : reactive.newCall();
     }
 
     /** Whether the result of the method can wait for writes. */
@@ -123,6 +130,33 @@ final class InvocationWrites implements AsyncType.PendingWrites {
         return new Run(held, relock == null ? DONE : drain());
     }
 
+    /** The transaction counts as a second piece of work, so a put stores no value. */
+    @Override
+    public void join(ContextView subscriber) {
+        ReactiveTransactions.Completion completion = subscribers == null ? null : subscribers.add(subscriber);
+        if (completion == null || lease == null) {
+            return;
+        }
+        AsyncType.Work held = beginWork();
+        boolean isRegistered = completion.register(isInDoubt -> {
+            held.end(isInDoubt ? new CancellationException() : null);
+            return drain();
+        });
+        if (!isRegistered) {
+            held.end(null);
+        }
+    }
+
+    /** See {@link ReactiveTransactions.Subscribers#transactions}. */
+    List<CacheTransaction> subscriberTransactions() {
+        return subscribers == null ? List.of() : subscribers.transactions();
+    }
+
+    /** See {@link ReactiveTransactions.Subscribers#mayBeRolledBack}. */
+    boolean mayBeRolledBack() {
+        return subscribers != null && subscribers.mayBeRolledBack();
+    }
+
     private final class Run implements AsyncType.Work {
         private final AtomicReference<@Nullable CallLease> held;
         private final CompletableFuture<Void> locked;
@@ -141,6 +175,9 @@ final class InvocationWrites implements AsyncType.PendingWrites {
         public void end(@Nullable Throwable failure) {
             CallLease ending = held.getAndSet(null);
             if (ending != null) {
+                if (mayBeRolledBack()) {
+                    ending.distrustValues();
+                }
                 write(() -> ending.end(failure), Objects.requireNonNull(lockPool));
             }
         }

@@ -7,6 +7,7 @@ import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /** The code that needs Reactor; loaded only if {@link EventLoops#HAS_REACTOR}. */
 final class ReactorSupport {
@@ -25,17 +26,19 @@ final class ReactorSupport {
 
     /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
     static Publisher<?> completingAfter(Publisher<?> result, AsyncType.PendingWrites writes) {
-        if (!writes.changesCaches()) {
-            return followedBy(result, Mono.defer(() -> Mono.fromFuture(writes.drain(), true)));
-        }
         return result instanceof Mono
-                ? Mono.defer(() -> (Mono<?>) underLocks(result, writes))
-                : Flux.defer(() -> underLocks(result, writes));
+                ? Mono.deferContextual(subscriber -> (Mono<?>) subscription(result, writes, subscriber))
+                : Flux.deferContextual(subscriber -> subscription(result, writes, subscriber));
     }
 
-    /** One subscription. */
-    private static Publisher<?> underLocks(Publisher<?> result, AsyncType.PendingWrites writes) {
+    private static Publisher<?> subscription(
+            Publisher<?> result, AsyncType.PendingWrites writes, ContextView subscriber) {
+        if (!writes.changesCaches()) {
+            writes.join(subscriber);
+            return followedBy(result, Mono.defer(() -> Mono.fromFuture(writes.drain(), true)));
+        }
         AsyncType.Work work = writes.beginWork();
+        writes.join(subscriber);
         Mono<Void> locked = Mono.fromFuture(work.locked(), true);
         return followedBy(
                 result instanceof Mono<?> mono

@@ -26,6 +26,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
@@ -145,11 +146,13 @@ final class SpringTransactions {
                 }
             });
             transactions.setTransactionExecutionListeners(listeners);
+        } else if (bean instanceof AbstractReactiveTransactionManager transactions) {
+            new ReactiveTransactions(coordinator).observe(transactions);
         } else if (bean instanceof ReactiveTransactionManager) {
             guards.add(
                     "Cache annotations do not follow the reactive transactions of "
                             + bean.getClass().getName()
-                            + ", so they can cache uncommitted or old values. Put and evict after such a transaction completes");
+                            + ", so they can cache uncommitted or old values. Extend AbstractReactiveTransactionManager, or put and evict after such a transaction completes");
         } else if (bean instanceof PlatformTransactionManager) {
             guards.add(
                     "Concord does not see the transactions of "

@@ -40,6 +40,8 @@ class RuleCanaryTest {
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             aKeyIsLockedWhileItsMethodRuns | GuardedCacheInterceptor | scope.lockAhead(); | ;
             theRollbackOfAMethodThatThrowsLeavesNoOldValue | Precautions | change.certainty() == Certainty.UNKNOWN_KEY && isCovered | isCovered
+            aKeyIsLockedUntilItsReactiveTransactionEnds | ReactiveTransactions | !hasEnded && | false &&
+            aReactiveRollbackLeavesNoUncommittedValue | ReactiveTransactions | remember(completion.scope); | ;
             aCommitWithoutTheResultLocksAllResults | Precautions | holder.reserveResultsAtCommit(change.target()) | {}
             anOlderCommitDoesNotOverwriteANewerOne | CacheChanges | put.stamp) | Long.MAX_VALUE - 1)
             aPutStoresAnEntityAsItsFlushLeavesIt | PendingValue | State.NONE : State.CURRENT | State.NONE : State.AS_RETURNED

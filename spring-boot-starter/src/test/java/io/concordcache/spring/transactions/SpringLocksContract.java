@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.springframework.cache.Cache;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
+import org.springframework.cache.Cache;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 

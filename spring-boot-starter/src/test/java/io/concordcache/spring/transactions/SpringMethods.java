@@ -274,6 +274,11 @@ public class SpringMethods implements AnnotatedMethods {
         return body.get();
     }
 
+    @Cacheable(key = "#p0")
+    public Mono<Object> getMono(String key, Supplier<Mono<Object>> body) {
+        return body.get();
+    }
+
     @CachePut(key = "#p0")
     public Mono<Object> putMono(String key, Supplier<Mono<Object>> body) {
         return body.get();

@@ -44,7 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The transaction rules with Spring Boot's defaults, and those for what only Spring has. */
-abstract class SpringRulesContract extends SpringLocksContract {
+abstract class SpringRulesContract extends ReactiveRulesContract {
     @Configuration(proxyBeanMethods = false)
     @EnableCaching(proxyTargetClass = true)
     static class Defaults {}
@@ -56,6 +56,7 @@ abstract class SpringRulesContract extends SpringLocksContract {
     private final Class<?> configuration;
     private SpringMethods spring;
     private DataSource database;
+    private final ReactiveManager reactive = new ReactiveManager();
     private JCacheCacheManager caches;
 
     SpringRulesContract(StoreRole role) {
@@ -93,7 +94,13 @@ abstract class SpringRulesContract extends SpringLocksContract {
         caches = context.getBean(JCacheCacheManager.class);
         spring = context.getBean(SpringMethods.class);
         database = context.getBean(ObservedTransactionManager.class).getDataSource();
+        context.getAutowireCapableBeanFactory().initializeBean(reactive, "reactive");
         return spring;
+    }
+
+    @Override
+    final ReactiveManager reactive() {
+        return reactive;
     }
 
     @Override
