@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,9 @@ final class JdbcCatalog implements Catalog {
 
     /** The position of {@code IS_GENERATEDCOLUMN}, which old drivers lack. */
     private static final int IS_GENERATED = 24;
+
+    private static final Set<Integer> TEXT =
+            Set.of(Types.CHAR, Types.NCHAR, Types.VARCHAR, Types.NVARCHAR, Types.LONGVARCHAR, Types.LONGNVARCHAR);
 
     /** On PostgreSQL, a refused select would abort the application's transaction. */
     private static final String UNREADABLE =
@@ -50,6 +54,17 @@ final class JdbcCatalog implements Catalog {
 
     private static final String COLLATION_OF_H2 =
             "select 1 from INFORMATION_SCHEMA.SETTINGS where SETTING_NAME = 'COLLATION' and SETTING_VALUE <> 'OFF'";
+
+    /** A view has the collations of its tables. */
+    private static final String COLLATION_IN_SQLITE = """
+            select 1 from sqlite_master where type in ('table', 'view') and sql like '%collate%'
+              and (name = ? collate nocase or exists (select 1 from sqlite_master where type = 'view' and name = ? collate nocase))""";
+
+    private static final String DERBY_IGNORES_CASE = "select 1 from (values 1) one where 'a' = 'A'";
+
+    private static final String COLLATION_IN_ORACLE = """
+            select 1 from dual where 'a' = 'A' or exists (
+              select 1 from all_tab_columns where table_name in (?, upper(?)) and collation not in ('USING_NLS_COMP', 'BINARY'))""";
 
     private final Connection connection;
     private final DatabaseMetaData database;
@@ -111,7 +126,33 @@ final class JdbcCatalog implements Catalog {
         return names.contains(SqlNames.normalize(table.name()));
     }
 
+    /** Returns the loosest collation that the table's text may have, or null if none is known. */
+    private @Nullable Collation collationOf(TableName table) throws SQLException {
+        List<String> names = List.of(table.name(), table.name());
+        return switch (database.getDatabaseProductName()) {
+            case "H2" -> hasRow(COLLATION_OF_H2, List.of()) ? Collation.LOOSE : null;
+            case "SQLite" -> hasRow(COLLATION_IN_SQLITE, names) ? Collation.LOOSE : null;
+            // Each collation of Derby ignores trailing spaces.
+            case "Apache Derby" -> hasRow(DERBY_IGNORES_CASE, List.of()) ? Collation.LOOSE : Collation.NORMALIZED;
+            case "Oracle" -> hasRow(COLLATION_IN_ORACLE, names) ? Collation.LOOSE : null;
+            default -> null;
+        };
+    }
+
+    /** Returns true if the database refuses the select. */
+    private boolean hasRow(String sql, List<String> parameters) {
+        List<Boolean> rows = new ArrayList<>();
+        try {
+            Connections.forEachRow(connection, sql, parameters, _ -> rows.add(true));
+            return !rows.isEmpty();
+        } catch (SQLException e) {
+            LOG.debug("Cannot read the collations", e);
+            return true;
+        }
+    }
+
     private void readColumns(TableName name, TableDescription table, Set<ColumnType.Trait> traits) throws SQLException {
+        Collation ofText = collationOf(name);
         try (ResultSet found = database.getColumns(name.catalog(), name.schema(), name.name(), "%")) {
             while (found.next()) {
                 if (!found.getString("TABLE_NAME").equalsIgnoreCase(name.name())) {
@@ -120,8 +161,9 @@ final class JdbcCatalog implements Catalog {
                 table.exists = true;
                 String column = SqlNames.normalize(found.getString("COLUMN_NAME"));
                 int code = found.getInt("DATA_TYPE");
-                Collation collation =
-                        "VARCHAR_IGNORECASE".equals(found.getString("TYPE_NAME")) ? Collation.LOOSE : null;
+                Collation collation = "VARCHAR_IGNORECASE".equals(found.getString("TYPE_NAME"))
+                        ? Collation.LOOSE
+                        : TEXT.contains(code) ? ofText : null;
                 table.addColumn(
                         column,
                         new ColumnType(

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.dialect.Dialect;
-import org.hibernate.dialect.MySQLDialect;
-import org.hibernate.dialect.SQLServerDialect;
 import org.hibernate.engine.spi.FilterDefinition;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
@@ -40,6 +39,10 @@ import org.hibernate.type.CustomType;
 public final class MappingLimitations {
     private static final Pattern IGNORES_CASE = Pattern.compile("(?i)ignorecase|citext|_ci\\b");
     private static final Pattern RESPECTS_CASE = Pattern.compile("(?i)_bin|_cs|binary");
+
+    /** Their databases respect case unless the catalog says otherwise. Some of these classes are in an optional jar. */
+    private static final Pattern CASE_SENSITIVE_DIALECTS =
+            Pattern.compile("(PostgreSQL|H2|SQLite|Derby|Oracle|HANA)(Legacy)?Dialect");
 
     /** The types that have several values for one in the database. */
     private static final List<Class<?>> AMBIGUOUS =
@@ -66,7 +69,9 @@ public final class MappingLimitations {
     MappingLimitations(Metadata metadata, SessionFactoryOptions options, Set<Role> cached) {
         this.cached = cached;
         Dialect dialect = metadata.getDatabase().getDialect();
-        ignoresCaseByDefault = dialect instanceof MySQLDialect || dialect instanceof SQLServerDialect;
+        ignoresCaseByDefault = Stream.<Class<?>>iterate(dialect.getClass(), Objects::nonNull, Class::getSuperclass)
+                .noneMatch(type ->
+                        CASE_SENSITIVE_DIALECTS.matcher(type.getSimpleName()).matches());
         metadata.getCollectionBindings()
                 .forEach(each -> checkKey(
                         metadata,

@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.raft.log.LogLines;
+import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.UUID;
 import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.sqlite.SQLiteDataSource;
 
 /** SQLite's driver reports SERIALIZABLE, and the database detects a lost update only if it has seen the read. */
@@ -26,6 +31,20 @@ class SqliteIT extends FamilyFixture {
 
     @Entity(name = "Child")
     static class Line extends ChildOf<Cart> {}
+
+    @Entity(name = "Login")
+    @Cacheable
+    static class Login {
+        @Id
+        String id;
+
+        int failures;
+
+        @Override
+        public String toString() {
+            return String.valueOf(failures);
+        }
+    }
 
     @BeforeEach
     void createDatabase(@TempDir Path directory) {
@@ -90,6 +109,38 @@ class SqliteIT extends FamilyFixture {
             assertThat(DatabaseServer.select(url, "select count(*) from Parent"))
                     .isEqualTo("0");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sqlite, '', collate nocase, BOB",
+        "sqlite, '', '', bob",
+        "h2, ;COLLATION=ENGLISH STRENGTH PRIMARY, '', BOB",
+        "h2, ;IGNORECASE=TRUE, '', BOB",
+        "derby, ;territory=en;collation=TERRITORY_BASED:PRIMARY, '', BOB",
+        "derby, '', '', 'bob '"
+    })
+    void theEmbeddedDatabasesRevealTheirCollations(String product, String options, String clause, String spelling) {
+        System.setProperty("derby.stream.error.method", "java.io.OutputStream.nullOutputStream"); // no derby.log
+        url = switch (product) {
+            case "h2" -> "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1" + options;
+            case "derby" -> "jdbc:derby:memory:" + UUID.randomUUID() + ";create=true" + options;
+            default -> url;
+        };
+        settings.put("hibernate.cache.concord.isolation", "ignore");
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        DatabaseServer.execute(
+                url,
+                "create table Login(id varchar(9) " + clause + " primary key, failures int)",
+                "insert into Login values ('bob', 0)");
+        open(Login.class);
+        write(session -> session.find(Login.class, spelling));
+        assertThat(read(Login.class, "bob")).isEqualTo("0");
+
+        write(session -> session.find(Login.class, "bob").failures++);
+
+        write(session -> assertThat(session.find(Login.class, spelling)).hasToString("1"));
+        assertThat(clearCauses()).hasSize(spelling.equals("BOB") ? 1 : 0);
     }
 
     private void overwriteAnotherCommit() {
