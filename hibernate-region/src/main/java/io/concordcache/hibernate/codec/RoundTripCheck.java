@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.ColumnRecorder;
+import io.concordcache.hibernate.compat.conversion.ApplicationCode;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
@@ -34,6 +35,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RoundTripCheck {
+    /** In what a copy must equal the value. */
+    private enum Match {
+        COLUMNS,
+        /** Also in the omitted fields that are filled, because a hit is that copy and does not run the code that has filled them. */
+        FIELDS
+    }
+
     private final Supplier<? extends Marshaller> marshaller;
     private final Supplier<SessionFactoryImplementor> factory;
     private final Consumer<String> warnOnce;
@@ -65,7 +73,7 @@ public final class RoundTripCheck {
             return true; // the state is the owner's id or another attribute
         }
         if (type.isAnyType()) {
-            return !OmittedFields.existIn(state) || keeps(state, state, copy -> copy, each -> null);
+            return !OmittedFields.existIn(state) || keeps(state, state, copy -> copy, each -> null, Match.COLUMNS);
         }
         if (type instanceof EntityType reference) {
             return !OmittedFields.existIn(state)
@@ -91,14 +99,20 @@ public final class RoundTripCheck {
                         value,
                         state,
                         copy -> type.assemble((Serializable) copy, session, null),
-                        each -> columns(type, each, session));
+                        each -> columns(type, each, session),
+                        isLoading(session) && !ApplicationCode.runsIn(type) ? Match.FIELDS : Match.COLUMNS);
+    }
+
+    /** Outside a load, the application may have filled a field that a load would leave empty. */
+    private static boolean isLoading(@Nullable SharedSessionContractImplementor session) {
+        return session != null && !session.getPersistenceContextInternal().isLoadFinished();
     }
 
     /** Tests an object that Hibernate caches without disassembling it, as it does with the identifier of a natural id. */
     public boolean keepsObject(Type type, @Nullable Object value, SharedSessionContractImplementor session) {
         return value == null
                 || !OmittedFields.existIn(value)
-                || keeps(value, value, copy -> copy, each -> columns(type, each, session));
+                || keeps(value, value, copy -> copy, each -> columns(type, each, session), Match.COLUMNS);
     }
 
     /**
@@ -109,7 +123,12 @@ public final class RoundTripCheck {
     public boolean keepsColumn(@Nullable JdbcMapping type, Object value, SharedSessionContractImplementor session) {
         return !OmittedFields.existIn(value)
                 || (type != null && isSerializedColumn(type))
-                || keeps(value, value, copy -> copy, each -> type == null ? null : column(type, each, session));
+                || keeps(
+                        value,
+                        value,
+                        copy -> copy,
+                        each -> type == null ? null : column(type, each, session),
+                        Match.FIELDS);
     }
 
     /** Tests a part of a natural id, as it goes to JDBC. If it lost data, different values would share a key. */
@@ -127,7 +146,8 @@ public final class RoundTripCheck {
                         value,
                         state,
                         copy -> plan.assemble((Serializable) copy, session),
-                        each -> column(type, each, session));
+                        each -> column(type, each, session),
+                        Match.COLUMNS);
     }
 
     /** Returns whether the column itself holds the Java serialization, so that the database loses the same fields. */
@@ -142,14 +162,18 @@ public final class RoundTripCheck {
             Object value,
             Object state,
             Function<Object, @Nullable Object> assembler,
-            Function<Object, @Nullable Object> columns) {
+            Function<Object, @Nullable Object> columns,
+            Match match) {
         EncodingWriter out = new EncodingWriter(256);
         try {
             TupleCodec.write(out, marshaller.get(), state);
         } catch (MarshalException e) {
             return true; // the codec refuses it too, and says why
         }
-        String loss = new LostFieldFinder(value, columns).findIn(restore(out.toBytes(), assembler));
+        LostFieldFinder finder = new LostFieldFinder(value, columns);
+        Object copy = restore(out.toBytes(), assembler);
+        String empty = match == Match.FIELDS && copy != null ? finder.findEmptyIn(copy) : null;
+        String loss = finder.findIn(copy) instanceof String data ? data : empty;
         if (loss != null) {
             warnOnce.accept("Some data is read from the database, because a cache would change it: " + loss);
         }

@@ -27,10 +27,11 @@ final class SerializedEntities {
     public static class Details extends Goods implements Serializable {
         public int size;
         private transient String sku;
-        private final transient Object lock = new Object();
+        private transient Object lock;
 
         static Details of(int number) {
             Details details = new Details();
+            details.lock = new Object();
             details.size = number;
             details.sku = number % 3 == 1 ? "v" + number : null;
             details.maker = number % 3 == 2 ? "v" + number : null;

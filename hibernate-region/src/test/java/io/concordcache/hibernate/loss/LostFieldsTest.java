@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value is cached only if a hit gives what the database gives, although Java serialization omits some fields. */
 @Tag("slow")
@@ -179,6 +180,20 @@ class LostFieldsTest {
                 session -> ((LossEntities.Parcel) query(session, "select parcel from InJson where id = " + id)
                                 .getSingleResult())
                         .content.text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {InJson.class, InJsonList.class, InConverter.class})
+    void aHitHasTheTransientFieldsThatALoadFills(Class<? extends Holder> type) throws Exception {
+        long id = insert(nodes.get(0), type.getDeclaredConstructor().newInstance(), new Payload.Filled().with("A-1"));
+        String hql = "from " + type.getSimpleName() + " where id = " + id;
+        boolean hasHits = type == InConverter.class;
+
+        assertAsUncached(hasHits, session -> session.find(type, id).get().text());
+        assertAsUncached(
+                hasHits,
+                session ->
+                        ((Holder) query(session, hql).getSingleResult()).get().text());
     }
 
     @Test

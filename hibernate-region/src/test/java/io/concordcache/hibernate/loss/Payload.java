@@ -64,7 +64,7 @@ public interface Payload extends Serializable {
     }
 
     class Transient implements Payload {
-        private transient Object lock = new Object();
+        private transient Object lock;
         private transient String sku;
 
         public String getSku() {
@@ -77,6 +77,7 @@ public interface Payload extends Serializable {
 
         @Override
         public Payload with(String value) {
+            lock = new Object();
             sku = value;
             return this;
         }
@@ -179,7 +180,13 @@ public interface Payload extends Serializable {
     class Stamped extends Plain {
         private static final AtomicLong WRITES = new AtomicLong();
 
-        private final transient Object lock = new Object();
+        private transient Object lock;
+
+        @Override
+        public Payload with(String value) {
+            lock = new Object();
+            return super.with(value);
+        }
 
         @JsonProperty(access = JsonProperty.Access.READ_ONLY)
         public long getStamp() {
@@ -241,11 +248,13 @@ public interface Payload extends Serializable {
     /** Its transient fields are not in the column. A copy of its set has another order. */
     class Helped extends Plain {
         public Set<Integer> sizes = new HashSet<>(1024);
-        private final transient Object lock = new Object();
-        private transient int uses = 1;
+        private transient Object lock;
+        private transient int uses;
 
         @Override
         public Payload with(String value) {
+            lock = new Object();
+            uses++;
             IntStream.of(900, 33, 65, 2, 17).forEach(sizes::add);
             return super.with(value);
         }
@@ -257,6 +266,16 @@ public interface Payload extends Serializable {
         @Override
         public String text() {
             return sku + sizes.stream().sorted().map(String::valueOf).collect(Collectors.joining());
+        }
+    }
+
+    /** The transient field is not in the column, but each load fills it. */
+    class Filled extends Plain {
+        private final transient String prefix = new String("article ");
+
+        @Override
+        public String text() {
+            return prefix + sku;
         }
     }
 

@@ -5,6 +5,7 @@ import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.SerialAccess;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,6 +90,39 @@ public final class LostFieldFinder {
             }
         }
         return null;
+    }
+
+    /**
+     * Describes a field that the value has filled and a copy has not. That is a loss if the value is as a load has made it.
+     *
+     * @param copy must not have been passed to {@link #findIn}
+     */
+    public @Nullable String findEmptyIn(Object copy) {
+        Map<Field, List<Object>> copies = OmittedFields.ownersIn(copy);
+        for (Field field : owners.keySet()) {
+            List<Object> others = copies.getOrDefault(field, List.of());
+            if (field.trySetAccessible() && isFilled(field, ownersOf(field)) && !isFilled(field, others)) {
+                others.forEach(LostFieldFinder::computeHashCode);
+                if (!isFilled(field, others)) {
+                    return describe(field);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isFilled(Field field, List<Object> objects) {
+        Object empty = Array.get(Array.newInstance(field.getType(), 1), 0);
+        return values(field, objects).stream().anyMatch(value -> !Objects.equals(empty, value));
+    }
+
+    /** A load may have hashed the value, and so have filled a field that caches the result. */
+    private static void computeHashCode(Object owner) {
+        try {
+            var _ = owner.hashCode();
+        } catch (RuntimeException _) {
+            // It needs a lost field, which stays empty.
+        }
     }
 
     /** Tests the fields that count even if they do not affect the stored form: an inherited one that is not transient, and one that is only read from it. */
