@@ -176,7 +176,7 @@ final class SessionFactoryCache implements RegionContext {
                         () -> ThreadLocalRandom.current().nextDouble())
                 : null;
         StatementListener locking = new StatementInvalidator(this, () -> translator);
-        writeBackCheck = settings.verify().isSoleWriter() ? null : new WriteBackCheck(this);
+        writeBackCheck = settings.verify().isSoleWriter() ? null : new WriteBackCheck(this, traits.spring());
         invalidator = verifier == null ? locking : new StatementTracker(locking, verifier);
     }
 

@@ -68,7 +68,8 @@ public final class ValueCopier {
         return true;
     }
 
-    private static boolean isImmutable(@Nullable Object part) {
+    /** Returns whether nobody can edit the object or anything that it holds. */
+    public static boolean isImmutable(@Nullable Object part) {
         return part == null || ImmutableTypes.isLeaf(part) || TemplateCompiler.isDeeplyImmutable(part);
     }
 

@@ -44,10 +44,10 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
         }
         List<SelectableMapping> columns = new ArrayList<>();
         part.forEachSelectable((_, column) -> columns.add(column));
-        if (columns.isEmpty() || !columns.stream().allMatch(StoredParts::isComparable)) {
+        if (columns.stream().noneMatch(StoredParts::isComparable)) {
             return IGNORED;
         }
-        if (!columns.stream().allMatch(StoredParts::isSelectedPlainly)) {
+        if (!columns.stream().allMatch(column -> isComparable(column) && isSelectedPlainly(column))) {
             return OPAQUE;
         }
         if (type instanceof EntityType reference && !reference.isOneToOne()) {
@@ -63,7 +63,7 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
                     : List.of(target.getIdentifierType());
             return keyTypes.size() == columns.size() && keyTypes.stream().allMatch(BasicType.class::isInstance)
                     ? new StoredPart.Reference(target, keyTypes, columns, mayHideTarget)
-                    : IGNORED;
+                    : OPAQUE;
         }
         return type instanceof BasicType && part instanceof BasicValuedModelPart
                 ? valueOf(type, columns.getFirst())
@@ -81,13 +81,13 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
             if (!isSelectedPlainly(aggregate)) {
                 return OPAQUE;
             }
-            return isComparable(aggregate) && hasOnlyValues(type) ? valueOf(type, aggregate) : IGNORED;
+            if (!isComparable(aggregate)) {
+                return IGNORED;
+            }
+            return hasOnlyValues(type) ? valueOf(type, aggregate) : OPAQUE;
         }
-        if (embeddable.isPolymorphic()) {
+        if (embeddable.isPolymorphic() || type.getSubtypes().length != embeddable.getNumberOfAttributeMappings()) {
             return OPAQUE;
-        }
-        if (type.getSubtypes().length != embeddable.getNumberOfAttributeMappings()) {
-            return IGNORED;
         }
         List<StoredPart> parts = new ArrayList<>();
         for (int i = 0; i < type.getSubtypes().length; i++) {
@@ -98,7 +98,7 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
         }
         if (Conversion.of(type, "") instanceof Conversion.Composite composite) {
             if (composite.parts().size() < parts.size()) {
-                return IGNORED;
+                return OPAQUE;
             }
             for (int i = 0; i < parts.size(); i++) {
                 if (parts.get(i) instanceof StoredPart.Value value) {
@@ -110,7 +110,7 @@ record StoredParts(SessionFactoryImplementor factory, boolean mayHideTarget) {
         return parts.stream().allMatch(StoredPart.Value.class::isInstance)
                 ? new StoredPart.Composite(
                         type, parts.stream().flatMap(StoredPart::columns).toList())
-                : IGNORED;
+                : OPAQUE;
     }
 
     static boolean hasOnlyValues(Type type) {

@@ -1,7 +1,9 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.codec.ValueCopier;
 import io.concordcache.hibernate.compat.connection.Callers;
+import io.concordcache.hibernate.compat.connection.SpringIsolation;
 import io.concordcache.hibernate.compat.conversion.RoleConversion;
 import io.concordcache.hibernate.compat.conversion.RowRecord;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
@@ -16,6 +18,8 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.hibernate.verify.SessionHits.FromEntry;
 import io.concordcache.hibernate.verify.SessionHits.FromResult;
 import io.concordcache.hibernate.verify.SessionHits.Hit;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.Marshaller;
 import java.util.List;
 import java.util.Objects;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
@@ -45,10 +49,12 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
     private final RegionContext context;
     private final Quarantine quarantine;
     private final StoredMapping mapping;
+    private final SpringIsolation spring;
 
     /** Creates a check, which does not use the context yet. */
-    public WriteBackCheck(RegionContext context) {
+    public WriteBackCheck(RegionContext context, SpringIsolation spring) {
         this.context = context;
+        this.spring = spring;
         quarantine = new Quarantine(context);
         mapping = new StoredMapping(context);
     }
@@ -147,7 +153,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
                 hits.onSavedSelect();
             }
         } else if (resultTime != null
-                && !session.isDefaultReadOnly()
+                && !endsReadOnly(session)
                 && origin.trustsEntity(entity.getRootEntityName(), null)) {
             Hit copy = new Hit(
                     id,
@@ -160,7 +166,12 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         }
     }
 
-    /** Leaves out the values that the application could edit although Hibernate does not copy them. Of a converted value it keeps the columns. */
+    /** Any other read-only session may make an instance writable, or remove it. */
+    private boolean endsReadOnly(EventSource session) {
+        return session.isDefaultReadOnly() && spring.isReadOnly();
+    }
+
+    /** Also copies the values that the application could edit although they are mapped as immutable. Of a converted value it keeps the columns. */
     private @Nullable Object[] copy(
             EntityPersister entity, EntityKey id, @Nullable Object[] attributes, EventSource session) {
         RoleConversion conversion = context.values().conversions().of(entity);
@@ -184,11 +195,20 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
             }
             if (types[i].isMutable() || types[i].isComponentType()) {
                 copies[i] = types[i].deepCopy(value, entity.getFactory());
-            } else if (!(value instanceof Record || Values.isWellKnown(value))) {
-                copies[i] = LazyPropertyInitializer.UNFETCHED_PROPERTY;
+            } else if (!(Values.isWellKnown(value) || ValueCopier.isImmutable(value))) {
+                copies[i] = copyBySerialization(value);
             }
         }
         return copies;
+    }
+
+    private @Nullable Object copyBySerialization(Object value) {
+        Marshaller marshaller = context.values().marshaller();
+        try {
+            return marshaller.unmarshal(marshaller.marshal(value));
+        } catch (MarshalException _) { // the result held it in another form
+            return LazyPropertyInitializer.UNFETCHED_PROPERTY;
+        }
     }
 
     /** Must follow Hibernate's dirty check. */

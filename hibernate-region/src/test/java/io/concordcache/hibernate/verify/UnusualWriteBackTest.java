@@ -11,6 +11,7 @@ import jakarta.persistence.DiscriminatorColumn;
 import jakarta.persistence.DiscriminatorValue;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
+import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityGraph;
 import jakarta.persistence.FetchType;
@@ -20,6 +21,7 @@ import jakarta.persistence.ManyToOne;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,9 +33,11 @@ import org.hibernate.annotations.Any;
 import org.hibernate.annotations.AnyDiscriminatorValue;
 import org.hibernate.annotations.AnyKeyJavaClass;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.Mutability;
 import org.hibernate.annotations.SQLSelect;
 import org.hibernate.graph.GraphSemantic;
 import org.hibernate.type.SqlTypes;
+import org.hibernate.type.descriptor.java.Immutability;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +128,45 @@ class UnusualWriteBackTest extends WriteBackFixture {
 
         int edits;
         int nights;
+    }
+
+    @Entity(name = "Hall")
+    static class Hall {
+        @EmbeddedId
+        HallId id;
+    }
+
+    @Embeddable
+    record HallId(Floor floor, int door) implements Serializable {}
+
+    @Embeddable
+    record Floor(int storey) implements Serializable {}
+
+    @Entity(name = "Concert")
+    @Cacheable
+    static class Concert {
+        @Id
+        long id;
+
+        int edits;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Hall hall;
+    }
+
+    /** Is cached only in query results. */
+    @Entity(name = "Inn")
+    static class Inn {
+        @Id
+        long id;
+
+        int edits;
+        int beds;
+        Locale locale;
+
+        @JdbcTypeCode(SqlTypes.JSON)
+        @Mutability(Immutability.class)
+        Grade grade;
     }
 
     @Override
@@ -253,5 +296,50 @@ class UnusualWriteBackTest extends WriteBackFixture {
         foreign("update Town set code = 'c' where id = 1");
         first.inStatelessTransaction(session -> session.update(query(session, hql, Town.class)));
         assertThat(select("select code from Town where id = 1")).isEqualTo("c");
+    }
+
+    @Test
+    void aReferenceToANestedIdIsNotWrittenBack() throws Exception {
+        open(Map.of(), Hall.class, Concert.class);
+        foreign(
+                "insert into Hall (storey, door) values (1, 1), (1, 2)",
+                "insert into Concert (id, edits, hall_storey, hall_door) values (1, 0, 1, 1)");
+        assertReadAgain(Concert.class, concert -> concert.edits++, "hall_door");
+    }
+
+    private static Inn inn(Session session) {
+        return query(session, "from Inn", Inn.class);
+    }
+
+    private void openInn() throws Exception {
+        open(Map.of(), Inn.class);
+        foreign("insert into Inn (id, edits, beds, locale, grade) values (1, 0, 1, 'fr', json '{\"points\":1}')");
+    }
+
+    @Test
+    void theImmutableValuesOfAResultAreComparedAsTheyWereServed() throws Exception {
+        openInn();
+        Consumer<Session> edit = session -> {
+            Inn inn = inn(session);
+            inn.grade.points++;
+            inn.edits++;
+        };
+        assertCompared(
+                UnusualWriteBackTest::inn,
+                edit,
+                "update Inn set grade = json '{\"points\":9}', locale = 'de'",
+                "grade, locale");
+    }
+
+    @Test
+    void anInstanceThatIsMadeWritableIsCompared() throws Exception {
+        openInn();
+        Consumer<Session> edit = session -> {
+            session.setDefaultReadOnly(true);
+            Inn inn = inn(session);
+            session.setReadOnly(inn, false);
+            inn.edits++;
+        };
+        assertCompared(UnusualWriteBackTest::inn, edit, "update Inn set beds = 2", "beds");
     }
 }
