@@ -10,6 +10,7 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.CacheRestrictions;
+import io.concordcache.hibernate.compat.EvictionDecorator;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.connection.ConnectionUser;
@@ -260,6 +261,7 @@ final class SessionFactoryCache implements RegionContext {
                 StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         CacheRestrictions.narrow(sessionFactory());
+        EvictionDecorator.install(sessionFactory(), table -> TimestampsRegionImpl.onEviction(sessionFactory(), table));
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));

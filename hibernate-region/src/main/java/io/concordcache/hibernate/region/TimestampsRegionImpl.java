@@ -308,17 +308,32 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         }
     }
 
+    /** Outdates the results that read a table, because the application has evicted its rows. Fails as that eviction would. */
+    public static void onEviction(SessionFactoryImplementor factory, String table) {
+        if (factory.getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps) {
+            timestamps
+                    .context()
+                    .mapping()
+                    .graph()
+                    .querySpacesOf(SqlNames.normalize(table))
+                    .forEach(timestamps::outdate);
+        }
+    }
+
+    /** Waits for the store. An absent space needs no change, because its next entry is newer than all results. */
+    private void outdate(String space) {
+        store().execute(this, _ -> advance(KeyCodec.ofQuerySpace(space)));
+    }
+
+    private Command.Write advance(Bytes space) {
+        return new Command.Write(cacheId(), space, Condition.PRESENT, new Mutation.Put(Bytes.EMPTY, Expiry.BY_RULE));
+    }
+
     /** Advances the space's timestamp, because recreating its entry would cost a second miss. */
     @Override
     public void offerEviction(Bytes space) {
         if (!writer().isPending(space)) {
-            var _ = writer().offer(
-                            space,
-                            new Command.Write(
-                                    cacheId(),
-                                    space,
-                                    Condition.PRESENT,
-                                    new Mutation.Put(Bytes.EMPTY, Expiry.BY_RULE)));
+            var _ = writer().offer(space, advance(space));
         }
     }
 

@@ -81,6 +81,7 @@ class CacheContractTest extends Contract {
         cache.evictAll();
         assertThat(has(Book.class, 1)).isFalse();
         assertThat(has(Author.class, 1)).isFalse();
+        assertThat(cache.containsCollection(TAGS, 1L)).isEqualTo(provider == Provider.REFERENCE);
     }
 
     @Test
@@ -189,5 +190,48 @@ class CacheContractTest extends Contract {
             session.find(Book.class, 1L).title = "new";
         });
         assertThat(title(1)).isEqualTo("new");
+    }
+
+    private void assertQueryShows(String hql, String expected) {
+        Runnable query = () -> read(session -> assertThat(session.createSelectionQuery(hql, String.class)
+                        .setCacheable(true)
+                        .list())
+                .containsExactly(expected));
+        query.run();
+        assertHits(query);
+    }
+
+    @Test
+    void anEvictionOutdatesTheQueriesOnItsTables() {
+        if (provider == Provider.REFERENCE || provider == Provider.CLIENT_WITHOUT_QUERY_CACHE) {
+            return;
+        }
+        String title = "select b.title from Book b where b.id = 1";
+        String tag = "select t from Book b join b.tags t where b.id = 1";
+        String name = "select p.name from Plain p";
+        assertQueryShows(title, "title 1");
+        assertQueryShows(name, "plain");
+
+        changeOutside();
+        cache.evict(Book.class, 1L);
+        assertHits(() -> assertQueryShows(name, "plain"));
+        assertQueryShows(title, "outside");
+
+        updateOutside("update Plain set name = 'outside'");
+        cache.evict(Plain.class);
+        assertQueryShows(name, "outside");
+
+        assertQueryShows(tag, "a");
+        updateOutside("update Book_tags set tags = 'outside'");
+        cache.evictCollectionData(TAGS, 1L);
+        assertQueryShows(tag, "outside");
+
+        updateOutside("update Book set title = 'region'");
+        cache.evictRegion(Book.class.getName());
+        assertQueryShows(title, "region");
+
+        updateOutside("update Plain set name = 'all'");
+        cache.evictAll();
+        assertQueryShows(name, "all");
     }
 }

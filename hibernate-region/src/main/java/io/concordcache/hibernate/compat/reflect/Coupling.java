@@ -67,6 +67,7 @@ public enum Coupling {
             "sql.exec.spi.JdbcSelect#getJdbcValuesMappingProducer/0",
             "sql.exec.spi.JdbcOperationQuerySelect#getJdbcValuesMappingProducer/0"),
     BUILD_PRODUCER(Need.ALWAYS, "sql.results.jdbc.spi.JdbcValuesMappingProducerProvider#buildMappingProducer/2"),
+    FACTORY_CACHE(Need.ALWAYS, "internal.SessionFactoryImpl#cacheAccess"),
     FACTORY_JDBC_SERVICES(Need.WRAPPED_FACTORY, "internal.SessionFactoryImpl#jdbcServices"),
     MEMOIZED_SERVICES(Need.WRAPPED_FACTORY, "service.internal.AbstractServiceRegistryImpl#initializedServiceByRole"),
     NATIVE_MUTATION(
