@@ -77,9 +77,7 @@ public final class ConcordIntegrator implements Integrator {
         HitRepairListener repairs = new HitRepairListener();
         events.appendListeners(EventType.LOAD, repairs);
         events.prependListeners(EventType.POST_LOAD, repairs);
-        if (regions.cacheOf(sessionFactory).settings().automatic()) {
-            events.prependListeners(EventType.POST_LOAD, new ReadLockListener());
-        }
+        events.prependListeners(EventType.POST_LOAD, new ReadLockListener());
         events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
         RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
         events.prependListeners(EventType.POST_LOAD, snapshots);

@@ -238,25 +238,17 @@ final class SessionFactoryCache implements RegionContext {
                     "{}verify is 100%: the cache is filled and checked, but all answers come from the database",
                     RegionSettings.PREFIX);
         }
-        BatchCompletion batches = settings.automatic() ? new BatchCompletion(this) : null;
-        LoadListenerAdapter.install(sessionFactory(), (event, type, loader) -> {
-            if (batches == null) {
-                load(event, type, loader);
-            } else {
-                batches.aroundLoad(event, type, () -> load(event, type, loader));
-            }
-        });
+        BatchCompletion batches = new BatchCompletion(this);
+        LoadListenerAdapter.install(
+                sessionFactory(),
+                (event, type, loader) -> batches.aroundLoad(event, type, () -> load(event, type, loader)));
         AutoFilters filters = new AutoFilters(sessionFactory());
         neverAskedRoles = filters.collections();
         CollectionListenerAdapter.install(
                 sessionFactory(),
                 (event, initialization) -> {
                     CollectionAccess.countIfFiltered(event, filters);
-                    if (batches == null) {
-                        initialization.run();
-                    } else {
-                        batches.aroundInitialization(event, initialization);
-                    }
+                    batches.aroundInitialization(event, initialization);
                 },
                 StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);

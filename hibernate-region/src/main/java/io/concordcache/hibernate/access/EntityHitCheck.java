@@ -33,8 +33,7 @@ final class EntityHitCheck {
         if (!(session instanceof EventSource)) {
             return allowsStateless(session, session.generateEntityKey(id, entity), context);
         }
-        if (context.settings().automatic()
-                && (entity.hasCascades() || entity.hasSubclasses())
+        if ((entity.hasCascades() || entity.hasSubclasses())
                 && session.getLoadQueryInfluencers().getEnabledCascadingFetchProfile() != null) {
             return false; // the load of a merge also fetches the lazy associations that cascade
         }

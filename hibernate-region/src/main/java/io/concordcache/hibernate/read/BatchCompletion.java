@@ -23,7 +23,7 @@ import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Initializes the proxies and collections that batch or subselect fetching would load together with the requested one. Hibernate leaves them lazy if they
- * or the requested one are cached, so they would fail once the session is closed. Applies only to automatic caching. Thread-safe.
+ * or the requested one are cached, so they would fail once the session is closed. Thread-safe.
  */
 public final class BatchCompletion {
     private final RegionContext context;

@@ -438,6 +438,7 @@ class RoundTripsTest {
         cacheOnTheMember(Page.BATCH_OF_PROXIES, 100);
         client.inTransaction(session -> {
             Page.initialize(Page.query(session, Book.class, 100).subList(0, 1), book -> book.author);
+            session.detach(session.getReference(Author.class, 150L)); // its batch has initialized it
             member.inTransaction(writer -> writer.find(Author.class, 150L).name = "changed");
 
             assertThat(Hibernate.unproxy(session.find(Author.class, 150L), Author.class).name)
