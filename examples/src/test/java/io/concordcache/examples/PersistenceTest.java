@@ -143,7 +143,7 @@ class PersistenceTest {
                 return statistics.getQueryCacheHitCount() > 0;
             });
 
-            sessionFactory.getCache().evict(Country.class, "fr"); // cached queries keep the old row
+            sessionFactory.getCache().evict(Country.class, "fr"); // also the queries on its table
             assertThat(sessionFactory.getCache().contains(Country.class, "fr")).isFalse();
             sessionFactory.getCache().evictAllRegions(); // also collections and queries
             statistics.clear();
