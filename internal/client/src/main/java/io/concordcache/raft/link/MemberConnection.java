@@ -225,6 +225,12 @@ final class MemberConnection {
     }
 
     private void openLink() {
+        Link current = link;
+        if (current != null && current.isOpen()) { // another attempt has succeeded since this one was requested
+            connecting.set(false);
+            calls.values().forEach(this::send);
+            return;
+        }
         try {
             ResponseReceiver receiver = new ResponseReceiver();
             Member home = context.relayOf(member);

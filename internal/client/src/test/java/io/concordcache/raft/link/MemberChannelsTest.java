@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +81,24 @@ class MemberChannelsTest {
         assertThat(failureAfter("this member accepts only TLS"))
                 .isInstanceOf(NotSentException.class)
                 .hasMessageContaining("accepts only TLS");
+    }
+
+    /** A second connection would replace the first, which nobody would then close. */
+    @Test
+    void aRetryOpensNoSecondConnection() throws Exception {
+        listener.close();
+        var _ = channels.callWhenConnected(member, new PeerRequest.Probe(null), TIMEOUT);
+        for (int attempt = 0; attempt < 5; attempt++) { // each failure schedules a retry for the waiting call
+            assertThatThrownBy(channels.call(member, new PeerRequest.Probe(null), TIMEOUT)::join)
+                    .hasCauseInstanceOf(NotSentException.class);
+        }
+        listener = new ServerSocket(member.port(), 10, InetAddress.getLoopbackAddress());
+        var _ = channels.call(member, new PeerRequest.Probe(null), TIMEOUT);
+
+        try (Socket _ = listener.accept()) {
+            listener.setSoTimeout(300);
+            assertThatThrownBy(listener::accept).isInstanceOf(SocketTimeoutException.class);
+        }
     }
 
     /** Its sender has stopped counting it as in flight, so the queue would grow with each retry. */
