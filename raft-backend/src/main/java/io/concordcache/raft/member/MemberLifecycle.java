@@ -182,7 +182,8 @@ final class MemberLifecycle implements ExitHook.Task {
     private void logStartup() {
         Durability durability = components.settings.durability();
         String data = durability == Durability.MEMORY
-                ? "data is lost when " + (components.cluster == null ? "it stops" : "a majority of the members stops")
+                ? "the cache's entries are lost when "
+                        + (components.cluster == null ? "it stops" : "a majority of the members stops")
                         + " (durability memory)" + describeTemporaryFiles()
                 : "data in " + components.directory.path() + " (durability "
                         + (durability == Durability.BY_VOTERS
