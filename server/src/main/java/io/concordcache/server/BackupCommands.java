@@ -86,6 +86,9 @@ final class BackupCommands {
                     throw new IllegalArgumentException(
                             "the cluster already has a cache '" + name + "', which only --replace would replace");
                 }
+                if (existing != null && existing.holdsSessionsSince(contents.takenAtMillis())) {
+                    return;
+                }
                 rows.add(RecordPrinter.row(
                         "cache",
                         name,

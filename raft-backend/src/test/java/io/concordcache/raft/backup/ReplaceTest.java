@@ -2,13 +2,17 @@ package io.concordcache.raft.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ControlCommand;
 import io.concordcache.raft.core.value.CacheDefinition;
 import io.concordcache.raft.core.value.CacheInfo;
+import io.concordcache.raft.core.value.Condition;
+import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.ExpiryRule;
+import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
@@ -21,6 +25,7 @@ import io.concordcache.raft.store.definition.Definitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +33,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,6 +123,68 @@ class ReplaceTest {
         var _ = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
         assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
         assertRestored(store);
+    }
+
+    @Test
+    void aWriteDuringTheRestoreIsKept() {
+        Path large = directory.resolve("large.concord.gz");
+        int keys = 1_500;
+        try (MemberStore source = MemberStore.start(MemberSettings.memory())) {
+            long saved = create(source, "a", "text", keys);
+            Mutation put = new Mutation.Put(TextCache.bytes("saved"), Expiry.ETERNAL);
+            var _ = source.executeAll(new Command.Batch(
+                    saved,
+                    IntStream.range(0, keys)
+                            .mapToObj(i -> new Command.Write(saved, TextCache.bytes("k" + i), Condition.ANY, put))
+                            .toList()));
+            var _ = Backup.take(source, large, bytes -> {});
+        }
+        long a = create(store, "a", "text", keys);
+        List<String> written = new ArrayList<>();
+
+        var _ = Backup.replace(
+                store,
+                large,
+                entries -> IntStream.range(0, keys)
+                        .mapToObj(i -> "k" + i)
+                        .filter(key -> TextCache.get(store, a, key, ReadLevel.LINEARIZABLE)
+                                .equals("none"))
+                        .limit(1)
+                        .forEach(key -> {
+                            TextCache.put(store, a, key, "newer");
+                            written.add(key);
+                        }));
+
+        assertThat(written).hasSize(1);
+        assertThat(TextCache.get(store, a, written.getFirst(), ReadLevel.LINEARIZABLE))
+                .isEqualTo("newer");
+        assertThat(store.size(a)).isEqualTo(keys);
+    }
+
+    @Test
+    void sessionsAreRestoredOnlyIfTheirCacheWasLost() {
+        Path file = directory.resolve("sessions.concord.gz");
+        String name = "spring-sessions-shop";
+        try (MemberStore live = MemberStore.start(MemberSettings.memory())) {
+            long sessions = create(live, name, "text", BOUND);
+            TextCache.put(live, sessions, "ended", "anna");
+            long taken = Backup.take(live, file, bytes -> {}).takenAtMillis();
+            var _ = live.execute(new Command.Write(sessions, TextCache.bytes("ended"), Condition.ANY, Mutation.REMOVE));
+            TextCache.put(live, sessions, "begun", "ben");
+
+            assertThat(Backup.replace(live, file, entries -> {}).leftOut()).containsExactly(name);
+            assertThat(TextCache.get(live, sessions, "ended", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("none");
+            assertThat(TextCache.get(live, sessions, "begun", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("ben");
+
+            var _ = live.execute(new ControlCommand.DestroyCache(sessions));
+            await().until(() -> live.nowMillis() > taken + 1);
+            long successor = create(live, name, "text", BOUND);
+            assertThat(Backup.replace(live, file, entries -> {}).leftOut()).isEmpty();
+            assertThat(TextCache.get(live, successor, "ended", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("anna");
+        }
     }
 
     @Test

@@ -75,7 +75,8 @@ public final class Backup {
      * The result of a restore.
      *
      * @param expired the number of entries that were skipped because they had expired
-     * @param leftOut the caches that were skipped because they are Hibernate regions, whose data may be stale
+     * @param leftOut the caches that were skipped because they are Hibernate regions, whose data may be stale, or
+     *     hold HTTP sessions that are newer than the backup
      * @param evicted the number of restored entries that bounded caches no longer held at the end, usually because they
      *     exceed {@code memory.max}; an estimate if applications write concurrently
      */
@@ -278,16 +279,19 @@ public final class Backup {
                             + "; restore into a new cluster, or discard the entries of those caches with " + REPLACE,
                     null);
         }
-        return fill(file, contents, new CacheRestorer(store, definitions, CacheRestorer.Existing.REFUSE, progress));
+        return fill(
+                file,
+                contents,
+                new CacheRestorer(store, definitions, contents.takenAtMillis, CacheRestorer.Existing.REFUSE, progress));
     }
 
     /**
      * Like {@link #restore}, but replaces existing caches of the same name, even while applications use them. Other
-     * caches are not affected.
+     * caches are not affected, nor is a cache of HTTP sessions that has existed since the backup was taken.
      *
      * <p>A cache with the same types and kind of expiry as in the backup is cleared and gets the backup's bounds, so
      * open handles and listeners keep working. Any other is destroyed and recreated. The replacement is not atomic:
-     * applications see misses until a cache is filled, and a restored entry overwrites a concurrent write to its key.
+     * applications see misses until a cache is filled. An entry that they store meanwhile is kept.
      *
      * @param progress receives the number of entries restored so far
      * @throws BackupException if the file is not a valid backup, in which case nothing was changed; or if the store
@@ -296,7 +300,11 @@ public final class Backup {
     public static Restored replace(CacheStore store, Path file, LongConsumer progress) {
         List<CacheInfo> definitions = new ArrayList<>();
         Contents contents = check(file, definitions);
-        return fill(file, contents, new CacheRestorer(store, definitions, CacheRestorer.Existing.REPLACE, progress));
+        return fill(
+                file,
+                contents,
+                new CacheRestorer(
+                        store, definitions, contents.takenAtMillis, CacheRestorer.Existing.REPLACE, progress));
     }
 
     private static Restored fill(Path file, Contents contents, CacheRestorer restorer) {

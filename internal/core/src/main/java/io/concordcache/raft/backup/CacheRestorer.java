@@ -54,6 +54,7 @@ final class CacheRestorer extends BackupVisitor {
     private final CacheStore store;
     private final Existing existing;
     private final LongConsumer progress;
+    private final long takenAtMillis;
     private final long nowMillis;
     private final boolean isEmbedded;
 
@@ -77,7 +78,13 @@ final class CacheRestorer extends BackupVisitor {
     private long expired;
 
     /** @param definitions all caches and amendments of the backup */
-    CacheRestorer(CacheStore store, List<CacheInfo> definitions, Existing existing, LongConsumer progress) {
+    CacheRestorer(
+            CacheStore store,
+            List<CacheInfo> definitions,
+            long takenAtMillis,
+            Existing existing,
+            LongConsumer progress) {
+        this.takenAtMillis = takenAtMillis;
         this.store = store;
         this.existing = existing;
         this.progress = progress;
@@ -104,7 +111,13 @@ final class CacheRestorer extends BackupVisitor {
         return CacheDefinition.isRegion(cacheName);
     }
 
-    /** Returns the number of entries that the store has acknowledged. */
+    /** Replacing such a cache would undo logouts. */
+    private boolean hasCurrentSessions(String name) {
+        CacheInfo found = existing == Existing.REPLACE ? store.cache(name) : null;
+        return found != null && found.holdsSessionsSince(takenAtMillis);
+    }
+
+    /** Returns the number of entries that the store has acknowledged, or that a concurrent write has superseded. */
     long entries() {
         return entries;
     }
@@ -116,7 +129,7 @@ final class CacheRestorer extends BackupVisitor {
         if (Amendment.of(info.definition()) != null) {
             return;
         }
-        if (isLeftOut(name)) {
+        if (isLeftOut(name) || hasCurrentSessions(name)) {
             leftOut.add(name);
             return;
         }
@@ -242,7 +255,8 @@ final class CacheRestorer extends BackupVisitor {
             return;
         }
         Expiry expiry = isEternal ? Expiry.ETERNAL : Expiry.after(millisLeft);
-        batch.add(new Command.Write(id, key, Condition.ANY, new Mutation.Put(entry.value(), expiry)));
+        // The cache was empty, so an entry that exists is newer than the backup.
+        batch.add(new Command.Write(id, key, Condition.ABSENT, new Mutation.Put(entry.value(), expiry)));
         evictions.restored(id, isEternal ? Long.MAX_VALUE : millisLeft);
         batchBytes += key.length() + entry.value().length();
         if (batch.size() == BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {

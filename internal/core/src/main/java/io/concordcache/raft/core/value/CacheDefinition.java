@@ -67,7 +67,11 @@ public record CacheDefinition(
      * reloaded.
      */
     public static boolean isReserved(String name) {
-        return isFlags(name) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
+        return isFlags(name) || isSessions(name);
+    }
+
+    static boolean isSessions(String name) {
+        return name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
     }
 
     /** Returns false if annotated methods cannot use a cache of this name. */
