@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * quorum. Not thread-safe.
  */
 final class BootstrapPolicy {
+    /** Half of the time after which a start fails. */
+    private static final Duration MAX_FIXED_LIST_DELAY = Duration.ofMinutes(1);
+
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|::1", Pattern.CASE_INSENSITIVE);
+
     private final MemberContext context;
 
     private Set<String> empty = Set.of();
@@ -108,10 +114,25 @@ final class BootstrapPolicy {
     private Duration delay(boolean all) {
         ClusterSettings cluster = context.cluster();
         if (all && !cluster.hasDynamicMembership()) {
-            return Duration.ZERO;
+            return fixedListDelay();
         }
         Duration least = all ? PeerSeedLists.ANNOUNCEMENT_TIMEOUT : cluster.away();
         return Collections.max(List.of(least, context.readLease().multipliedBy(2)));
+    }
+
+    /**
+     * Empty members cannot tell a first start from a loss of their data. Clients may still hold leases from hosts that
+     * have vanished, and the cluster may have outgrown the list. On loopback, the end of a process closes its clients'
+     * connections, which ends their leases.
+     */
+    private Duration fixedListDelay() {
+        if (context.cluster().members().stream()
+                .allMatch(member -> LOOPBACK.matcher(member.host()).matches())) {
+            return Duration.ZERO;
+        }
+        Duration lease = context.readLease().plus(context.readLease().dividedBy(10)); // clock rates differ
+        return Collections.max(
+                List.of(PeerSeedLists.ANNOUNCEMENT_TIMEOUT, Collections.min(List.of(lease, MAX_FIXED_LIST_DELAY))));
     }
 
     /** If other members may still have data, each member gets an id that no configuration has had. */

@@ -30,16 +30,21 @@ class BootstrapPolicyTest {
 
     @Test
     void theFirstMemberByNameBootstrapsIfAllAreEmpty() {
-        Decision.Bootstrap bootstrap =
-                policy(A1, LostMajorityPolicy.WAIT).initiate(THREE, peers(answer(A1), answer(B1), answer(C1)), 0);
+        BootstrapPolicy first = policy(A1, LostMajorityPolicy.WAIT);
+        BootstrapPolicy second = policy(B1, LostMajorityPolicy.WAIT);
+        ProbeResults atFirst = peers(answer(A1), answer(B1), answer(C1));
+        ProbeResults atSecond = peers(answer(B1), answer(A1), answer(C1));
+        assertThat(first.initiate(THREE, atFirst, 0)).isNull();
+        assertThat(second.initiate(THREE, atSecond, 0)).isNull();
+
+        Decision.Bootstrap bootstrap = first.initiate(THREE, atFirst, 2 * SECOND);
 
         assertThat(bootstrap.membership().voters()).containsExactly(A1, B1, C1);
         assertThat(bootstrap.clusterId().isKnown()).isTrue();
         assertThat(bootstrap.directories())
                 .isEqualTo(Map.of(
                         B1.id(), ProbeResponseBuilder.directoryOf(B1), C1.id(), ProbeResponseBuilder.directoryOf(C1)));
-        assertThat(policy(B1, LostMajorityPolicy.WAIT).initiate(THREE, peers(answer(B1), answer(A1), answer(C1)), 0))
-                .isNull();
+        assertThat(second.initiate(THREE, atSecond, 2 * SECOND)).isNull();
     }
 
     @Test

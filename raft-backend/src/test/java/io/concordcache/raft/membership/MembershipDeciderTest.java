@@ -26,6 +26,57 @@ class MembershipDeciderTest {
         return new MembershipDecider(context, new PeerSeedLists(THREE), 0);
     }
 
+    private static MembershipDecider sole(Member self, Duration readLease) {
+        ClusterSettings cluster = new ClusterSettings(self, List.of(self), false);
+        return new MembershipDecider(
+                new MemberContext(cluster, true, readLease, null, null, () -> 1), new PeerSeedLists(List.of(self)), 0);
+    }
+
+    @Test
+    void anEmptySoleMemberOutwaitsTheLeasesOfItsPredecessor() {
+        MembershipDecider policy = sole(A, Duration.ofSeconds(5));
+        ProbeResults alone = peers(answer(A));
+
+        assertThat(policy.decide(alone, false, 0)).isInstanceOf(Decision.Wait.class);
+        assertThat(policy.decide(alone, false, 5 * SECOND)).isInstanceOf(Decision.Wait.class);
+        assertThat(policy.decide(alone, false, 6 * SECOND)).isInstanceOf(Decision.Bootstrap.class);
+    }
+
+    @Test
+    void emptyMembersOutwaitTheLeasesOfTheirPredecessors() {
+        MembershipDecider policy = policy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT));
+        ProbeResults all = peers(answer(A), answer(B), answer(C));
+
+        assertThat(policy.decide(peers(answer(A), answer(B)), false, 0)).isInstanceOf(Decision.Wait.class);
+        assertThat(policy.decide(all, false, 10 * SECOND)).isInstanceOf(Decision.Wait.class);
+        assertThat(policy.decide(all, false, 12 * SECOND)).isInstanceOf(Decision.Bootstrap.class);
+    }
+
+    @Test
+    void anEmptyMemberThatListsOnlyItselfRejoinsTheClusterThatGrewFromIt() {
+        ProbeResponseBuilder b = answer(B).in(9, THREE).ledBy(B);
+        ProbeResponseBuilder c = answer(C).in(9, THREE).ledBy(B);
+        MembershipDecider first = sole(A, Duration.ZERO);
+
+        assertThat(first.decide(peers(answer(A)), false, 0)).isInstanceOf(Decision.Wait.class);
+        Member next = ((Decision.Discard) first.decide(peers(answer(A), b, c), false, SECOND)).next();
+
+        MembershipDecider second = sole(next, Duration.ZERO);
+        assertThat(second.decide(peers(answer(next)), false, 0)).isInstanceOf(Decision.Wait.class);
+        assertThat(second.decide(peers(answer(next), b, c), false, SECOND)).isInstanceOf(Decision.Join.class);
+    }
+
+    @Test
+    void aMemberOnLoopbackBootstrapsAtOnce() {
+        for (String host : List.of("127.0.0.1", "localhost", "::1")) {
+            Member self = new Member("a", host, 1);
+
+            assertThat(sole(self, Duration.ofSeconds(1))
+                            .decide(peers(answer(self).listing(self)), false, 0))
+                    .isInstanceOf(Decision.Bootstrap.class);
+        }
+    }
+
     @Test
     void aBootstrapWaitsForSlowFollowers() {
         MembershipDecider policy = policy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT));

@@ -27,6 +27,7 @@ final class ProbeResponseBuilder {
     private final Member member;
     private List<Member> voters = List.of();
     private List<Member> replicas = List.of();
+    private List<Member> seeds = THREE;
     private long configurationIndex = -1;
     private long lastTerm;
     private long lastIndex = -1;
@@ -54,6 +55,11 @@ final class ProbeResponseBuilder {
         this.replicas = List.of(replicas);
         this.clusterId = ID;
         return log(1, index);
+    }
+
+    ProbeResponseBuilder listing(Member... members) {
+        seeds = List.of(members);
+        return this;
     }
 
     ProbeResponseBuilder log(long term, long index) {
@@ -107,7 +113,7 @@ final class ProbeResponseBuilder {
                 configurationIndex,
                 voters,
                 leader,
-                THREE,
+                seeds,
                 replicas,
                 new Response.Details(clusterId, lastTerm, maxLevel, 0));
     }
