@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.URI;
@@ -45,12 +46,15 @@ import kotlin.collections.MapsKt;
 import org.apache.commons.lang3.tuple.ImmutablePair;
 import org.eclipse.collections.api.factory.Lists;
 import org.eclipse.collections.api.factory.Maps;
+import org.hibernate.boot.spi.SessionFactoryOptions;
+import org.hibernate.collection.spi.AbstractPersistentCollection;
 import org.hibernate.collection.spi.PersistentBag;
 import org.hibernate.collection.spi.PersistentMap;
 import org.hibernate.collection.spi.PersistentSet;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.internal.SessionFactoryRegistry;
 import org.javamoney.moneta.Money;
 import org.joda.time.DateTime;
 import org.joda.time.DateTimeZone;
@@ -60,6 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NullValue;
 import org.springframework.data.domain.Page;
@@ -240,10 +245,15 @@ class ValuesByDefaultTest {
 
     /** Returns stubs, zero and empty collections; Hibernate's collections call their session when they are created. */
     private static <T> T stub(Class<T> type) {
+        return stub(type, "", null);
+    }
+
+    private static <T> T stub(Class<T> type, String methodName, Object result) {
         return type.cast(Proxy.newProxyInstance(
                 ValuesByDefaultTest.class.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> answer(method.getReturnType())));
+                (proxy, method, arguments) ->
+                        method.getName().equals(methodName) ? result : answer(method.getReturnType())));
     }
 
     private static Object answer(Class<?> type) {
@@ -268,6 +278,33 @@ class ValuesByDefaultTest {
         assertThat(List.copyOf((List<?>) stored(at, bag))).isEqualTo(List.of("a", "b"));
         assertThat(stored(at, set)).isEqualTo(Set.of("a"));
         assertThat(stored(at, map)).isEqualTo(Map.of("a", 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLazyCollectionOpensASessionOnlyIfItsFactoryAllowsThat(boolean isAllowed) throws ReflectiveOperationException {
+        String uuid = "values-by-default";
+        SessionFactoryOptions options =
+                stub(SessionFactoryOptions.class, "isInitializeLazyStateOutsideTransactionsEnabled", isAllowed);
+        PersistentBag<String> bag = new PersistentBag<>();
+        collectionField("sessionFactoryUuid").set(bag, uuid);
+        Field opensSession = collectionField("allowLoadOutsideTransaction");
+        opensSession.set(bag, true);
+
+        SessionFactoryRegistry.INSTANCE.addSessionFactory(
+                uuid, null, null, stub(SessionFactoryImplementor.class, "getSessionFactoryOptions", options), null);
+        try {
+            assertThat(opensSession.getBoolean(stored(StoreRole.MEMBER, bag))).isEqualTo(isAllowed);
+        } finally {
+            SessionFactoryRegistry.INSTANCE.removeSessionFactory(uuid, null, null, null);
+        }
+        assertThat(opensSession.getBoolean(stored(StoreRole.MEMBER, bag))).isFalse();
+    }
+
+    private static Field collectionField(String name) throws NoSuchFieldException {
+        Field field = AbstractPersistentCollection.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     @ParameterizedTest

@@ -78,6 +78,7 @@ final class GraphReader extends ObjectInputStream {
         }
         expansionLimit.afterReading(object);
         EclipseLinkColumns.afterReading(object);
+        LazyCollections.afterReading(object);
         return KotlinObjects.resolve(substitute.apply(object));
     }
 
